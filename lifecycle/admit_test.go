@@ -30,7 +30,7 @@ func TestCriticalPodStartsAfterPreemptionAndKeepsResources(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.node = func() *v1.Node {
 			return &v1.Node{
-				ObjectMeta: metav1.ObjectMeta{Name: "n"}, Status: v1.NodeStatus{Allocatable: v1.ResourceList{v1.ResourceCPU: resource.MustParse("10")}},
+				Name: "n", Status: v1.NodeStatus{Allocatable: v1.ResourceList{v1.ResourceCPU: resource.MustParse("10")}},
 			}
 		}
 		w.restart()

@@ -29,7 +29,7 @@ func agentOf(controller string) func(*v1.Pod) {
 // restartWithAgentCheck restarts the engine for a host with the built-in pod network, which it learns of once known is set.
 func (w *world) restartWithAgentCheck(known *atomic.Bool) {
 	w.admit = admission.Handlers{agents.Handler(func() (bool, bool) { return known.Load(), known.Load() })}
-	w.node = func() *v1.Node { return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}} }
+	w.node = func() *v1.Node { return &v1.Node{Name: "n"} }
 	w.restart()
 }
 

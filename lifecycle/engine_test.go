@@ -116,7 +116,7 @@ func (w *world) eventually(what string, within time.Duration, cond func() bool) 
 
 func testPod(uid string, edit ...func(*v1.Pod)) *v1.Pod {
 	p := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{UID: types.UID(uid), Namespace: "ns", Name: "pod-" + uid, CreationTimestamp: metav1.Now()},
+		UID: types.UID(uid), Namespace: "ns", Name: "pod-" + uid, CreationTimestamp: metav1.Now(),
 		Spec: v1.PodSpec{
 			NodeName: "n", RestartPolicy: v1.RestartPolicyAlways, DNSPolicy: v1.DNSDefault,
 			TerminationGracePeriodSeconds: ptr.To[int64](30), EnableServiceLinks: ptr.To(true),

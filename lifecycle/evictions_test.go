@@ -20,7 +20,7 @@ import (
 func withSizeLimit(limit string) func(*v1.Pod) {
 	return func(p *v1.Pod) {
 		size := resource.MustParse(limit)
-		p.Spec.Volumes = []v1.Volume{{Name: "cache", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{SizeLimit: &size}}}}
+		p.Spec.Volumes = []v1.Volume{{Name: "cache", EmptyDir: &v1.EmptyDirVolumeSource{SizeLimit: &size}}}
 		p.Spec.Containers[0].VolumeMounts = []v1.VolumeMount{{Name: "cache", MountPath: "/cache"}}
 	}
 }

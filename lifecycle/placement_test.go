@@ -8,7 +8,6 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // A node is given a label, and the scheduler binds a pod that waited for it. The watch of the node may be behind that of the pods.
@@ -24,7 +23,7 @@ func TestNodeSelectorIsNotRejectedOnStaleNode(t *testing.T) {
 			inWorld(t, func(w *world) {
 				labelled := time.Now().Add(5*time.Second + tc.late)
 				w.node = func() *v1.Node {
-					n := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n", Labels: map[string]string{}}}
+					n := &v1.Node{Name: "n", Labels: map[string]string{}}
 					if !time.Now().Before(labelled) {
 						n.Labels["disk"] = "fast"
 					}

@@ -58,7 +58,7 @@ func (p *programs) ran(kind string) int {
 
 func execProbe(kind string) *v1.Probe {
 	return &v1.Probe{
-		ProbeHandler:   v1.ProbeHandler{Exec: &v1.ExecAction{Command: []string{kind}}},
+		Exec:           &v1.ExecAction{Command: []string{kind}},
 		TimeoutSeconds: 1, PeriodSeconds: 5, SuccessThreshold: 1, FailureThreshold: 2,
 	}
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/test/fakecri"
@@ -50,7 +49,7 @@ func inWorldOf(t *testing.T, size string, body func(w *world)) {
 	inWorld(t, func(w *world) {
 		w.node = func() *v1.Node {
 			return &v1.Node{
-				ObjectMeta: metav1.ObjectMeta{Name: "n"}, Status: v1.NodeStatus{Allocatable: cpuAndMemory(size).Limits},
+				Name: "n", Status: v1.NodeStatus{Allocatable: cpuAndMemory(size).Limits},
 			}
 		}
 		w.restart()
@@ -178,7 +177,7 @@ func TestOversizedResizeProceedsWhenNodeGrows(t *testing.T) {
 		var size atomic.Value
 		size.Store("4 4Gi")
 		w.node = func() *v1.Node {
-			return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}, Status: v1.NodeStatus{Allocatable: cpuAndMemory(size.Load().(string)).Limits}}
+			return &v1.Node{Name: "n", Status: v1.NodeStatus{Allocatable: cpuAndMemory(size.Load().(string)).Limits}}
 		}
 		w.restart()
 		w.api.create(testPod("a", sized("1 1Gi")))

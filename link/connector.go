@@ -353,7 +353,7 @@ func (connectorCredentials) ServerHandshake(raw net.Conn) (net.Conn, credentials
 		return nil, nil, errors.New("the connection was not created by a Connector")
 	}
 	return raw, credentials.TLSInfo{
-		State: accepted.state, CommonAuthInfo: credentials.CommonAuthInfo{SecurityLevel: credentials.PrivacyAndIntegrity},
+		State: accepted.state, SecurityLevel: credentials.PrivacyAndIntegrity,
 	}, nil
 }
 

@@ -112,8 +112,8 @@ func (l *fakeLink) startEnd(hub *lanes.Hub, credentials lanes.Credentials, next 
 		}
 	}
 	end := tunnel.NewResumable(tunnel.ResumableOptions{
-		Options: tunnel.Options{Limits: tunnel.StreamLimits, EvenIDs: !hub.Dials(), Accept: echo, Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{}},
-		Hub:     hub, Timeout: longTimeout, Logger: slog.New(slog.DiscardHandler),
+		Limits: tunnel.StreamLimits, EvenIDs: !hub.Dials(), Accept: echo, Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{},
+		Hub: hub, Timeout: longTimeout, Logger: slog.New(slog.DiscardHandler),
 	})
 	l.running.Go(func() {
 		_ = end.Run(l.ctx)

@@ -43,7 +43,7 @@ func TestDialRound(t *testing.T) {
 			var dialers []*dialer
 			routes := map[*dialer]route{}
 			for i, r := range c.routes {
-				d := &dialer{Route: Route{Address: strconv.Itoa(i)}}
+				d := &dialer{Address: strconv.Itoa(i)}
 				dialers, routes[d] = append(dialers, d), r
 			}
 			began := time.Now()

@@ -57,8 +57,8 @@ func TestRouterLearnsTheWorkingRouteBeforeAnExpiredCertificateIsRenewed(t *testi
 		t.Fatal(err)
 	}
 	defer c.Close()
-	c.failed(&dialer{Route: Route{Address: "works:1"}}, rejection.ErrExpired)
-	c.failed(&dialer{Route: Route{Address: "hangs:1"}}, errRoundEnded)
+	c.failed(&dialer{Address: "works:1"}, rejection.ErrExpired)
+	c.failed(&dialer{Address: "hangs:1"}, errRoundEnded)
 	if renewedAt != "works:1" || router.address != "works:1" {
 		t.Errorf("the router had %q at the renewal, and then %q", renewedAt, router.address)
 	}

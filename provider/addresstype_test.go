@@ -11,8 +11,6 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/kubernetes/fake"
 	clocktesting "k8s.io/utils/clock/testing"
@@ -51,8 +49,8 @@ func TestAddressTypeIsHarmlessUntilTheClusterIsKnown(t *testing.T) {
 
 func TestKindnetIsRememberedAcrossRolloutsAndRestarts(t *testing.T) {
 	agent := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "kindnet-x", Labels: map[string]string{"app": "kindnet"}},
-		Spec:       v1.PodSpec{NodeName: "edge-1", HostNetwork: true},
+		Name: "kindnet-x", Labels: map[string]string{"app": "kindnet"},
+		Spec: v1.PodSpec{NodeName: "edge-1", HostNetwork: true},
 	}
 	d := newDetector()
 	for i, step := range []struct {

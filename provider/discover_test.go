@@ -62,14 +62,14 @@ func TestClusterIDIsFirstUIDOfKubernetesService(t *testing.T) {
 	if _, err := clusterID(t.Context(), client, "edge-1"); !errdefs.IsNotFound(err) {
 		t.Errorf("in a cluster that is not complete yet: %v", err)
 	}
-	service := &v1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "kubernetes", UID: "c1"}}
+	service := &v1.Service{Namespace: "default", Name: "kubernetes", UID: "c1"}
 	if _, err := client.CoreV1().Services("default").Create(t.Context(), service, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	if id, err := clusterID(t.Context(), client, "edge-1"); id != "c1" || err != nil {
 		t.Errorf("clusterID = %q, %v", id, err)
 	}
-	node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "edge-1", Annotations: map[string]string{cri.LabelCluster: "c0"}}}
+	node := &v1.Node{Name: "edge-1", Annotations: map[string]string{cri.LabelCluster: "c0"}}
 	if _, err := client.CoreV1().Nodes().Create(t.Context(), node, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}

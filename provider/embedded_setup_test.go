@@ -8,7 +8,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
@@ -19,8 +18,8 @@ func TestOptionsOverrideTheNodeTemplate(t *testing.T) {
 		Kubernetes: &rest.Config{}, Host: hostconn.Options{Target: "tls://127.0.0.1:1"},
 		Labels: map[string]string{"both": "options"}, Taints: []v1.Taint{{Key: "both", Value: "options"}},
 	}, &v1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: "n", Labels: map[string]string{"both": "template", "type": "virtual-kubelet"}},
-		Spec:       v1.NodeSpec{ProviderID: "id", Taints: []v1.Taint{{Key: "both"}, {Key: "template"}}},
+		Name: "n", Labels: map[string]string{"both": "template", "type": "virtual-kubelet"},
+		Spec: v1.NodeSpec{ProviderID: "id", Taints: []v1.Taint{{Key: "both"}, {Key: "template"}}},
 	})
 	if err != nil || got.Name != "n" || got.ProviderID != "id" || got.Listen != ":10250" {
 		t.Fatalf("got %+v, %v", got, err)

@@ -23,11 +23,11 @@ type scriptedSource struct{ events chan lifecycle.PodEvent }
 func (s *scriptedSource) Run(ctx context.Context)           { <-ctx.Done() }
 func (s *scriptedSource) Events() <-chan lifecycle.PodEvent { return s.events }
 func (s *scriptedSource) Live(_ context.Context, namespace, name string) (*v1.Pod, error) {
-	return &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, UID: "live"}}, nil
+	return &v1.Pod{Namespace: namespace, Name: name, UID: "live"}, nil
 }
 
 func newPod(name string, uid types.UID) *v1.Pod {
-	return &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, UID: uid}}
+	return &v1.Pod{Namespace: "shop", Name: name, UID: uid}
 }
 
 func deleted(pod *v1.Pod) *v1.Pod {

@@ -16,7 +16,7 @@ import (
 )
 
 func TestRuntimeHandlerOfAClass(t *testing.T) {
-	client := fake.NewClientset(&nodev1.RuntimeClass{ObjectMeta: metav1.ObjectMeta{Name: "gvisor"}, Handler: "runsc"})
+	client := fake.NewClientset(&nodev1.RuntimeClass{Name: "gvisor", Handler: "runsc"})
 	var broken error
 	client.PrependReactor("get", "runtimeclasses", func(clienttesting.Action) (bool, runtime.Object, error) {
 		return broken != nil, nil, broken

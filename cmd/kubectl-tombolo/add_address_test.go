@@ -21,8 +21,8 @@ import (
 // useNodePort gives the pool's Service a node port in place of an address, and adds a Ready Node for each IP.
 func (m *machines) useNodePort(kind v1.ServiceType, ips ...string) *v1.Service {
 	service := &v1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: burst.Secret.Namespace, Name: burst.Secret.Name + "-link"},
-		Spec:       v1.ServiceSpec{Type: kind, Ports: []v1.ServicePort{{Name: "link", Port: 8470, NodePort: 30470}}},
+		Namespace: burst.Secret.Namespace, Name: burst.Secret.Name + "-link",
+		Spec: v1.ServiceSpec{Type: kind, Ports: []v1.ServicePort{{Name: "link", Port: 8470, NodePort: 30470}}},
 	}
 	_, err := m.CoreV1().Services(service.Namespace).Update(m.t.Context(), service, metav1.UpdateOptions{})
 	must(m.t, err)

@@ -18,7 +18,6 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/kubernetes/fake"
@@ -124,7 +123,7 @@ func (c *cluster) addPool(pool poolstore.Pool) {
 
 // setClaim writes the claim of burst-0. It uses the tracker, so that a reactor can call it.
 func (c *cluster) setClaim(id string) {
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "tombolo", Name: "shore-burst-0", Labels: map[string]string{poolstore.LabelPool: "burst"}}}
+	lease := &coordinationv1.Lease{Namespace: "tombolo", Name: "shore-burst-0", Labels: map[string]string{poolstore.LabelPool: "burst"}}
 	if id != "" {
 		text, err := json.Marshal(poolstore.Claim{Version: "1", ID: id, Node: "burst-0"})
 		must(c.t, err)
@@ -138,12 +137,11 @@ func (c *cluster) setAbsent(slot int) {
 	name := poolstore.NodeName(burst.Name, slot)
 	text, err := json.Marshal(poolstore.Claim{Version: "1", ID: "of-" + name, Node: name, Hostname: "till"})
 	must(c.t, err)
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
+	lease := &coordinationv1.Lease{
 		Namespace:   "tombolo",
 		Name:        "shore-" + name,
 		Labels:      map[string]string{poolstore.LabelPool: burst.Name},
-		Annotations: map[string]string{claimAnnotation: string(text), "tombolo.dev/pool-absent": "of-" + name},
-	}}
+		Annotations: map[string]string{claimAnnotation: string(text), "tombolo.dev/pool-absent": "of-" + name}}
 	must(c.t, c.Tracker().Update(coordinationv1.SchemeGroupVersion.WithResource("leases"), lease, lease.Namespace))
 }
 
@@ -159,8 +157,8 @@ func (c *cluster) expectNoChange() {
 
 func poolNode(name string, ready v1.ConditionStatus) *v1.Node {
 	return &v1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: poolstore.NodeLabels(burst.Name, burst.Secret)},
-		Status:     v1.NodeStatus{Conditions: []v1.NodeCondition{{Type: v1.NodeReady, Status: ready, Message: "the runtime is down"}}},
+		Name: name, Labels: poolstore.NodeLabels(burst.Name, burst.Secret),
+		Status: v1.NodeStatus{Conditions: []v1.NodeCondition{{Type: v1.NodeReady, Status: ready, Message: "the runtime is down"}}},
 	}
 }
 

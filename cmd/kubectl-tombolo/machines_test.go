@@ -101,7 +101,7 @@ func TestRemedyKeepsTheCAOfAPoolThatMayStillRun(t *testing.T) {
 	labels := map[string]string{"app.kubernetes.io/name": "tombolo", poolstore.LabelPool: "burst"}
 	addPods := func(name string) func(*cluster) {
 		return func(c *cluster) {
-			c.add(&appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: "tombolo", Name: name, Labels: labels}})
+			c.add(&appsv1.StatefulSet{Namespace: "tombolo", Name: name, Labels: labels})
 		}
 	}
 	for name, setup := range map[string]func(*cluster){
@@ -132,8 +132,8 @@ func TestStatusNamesAnUnfinishedUninstallJob(t *testing.T) {
 	c := newCluster(t)
 	addJob := func(name, app string, conditions ...batchv1.JobCondition) {
 		c.add(&batchv1.Job{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "tombolo", Name: name, Labels: map[string]string{"app.kubernetes.io/name": app}},
-			Status:     batchv1.JobStatus{Conditions: conditions},
+			Namespace: "tombolo", Name: name, Labels: map[string]string{"app.kubernetes.io/name": app},
+			Status: batchv1.JobStatus{Conditions: conditions},
 		})
 	}
 	addJob("shore--uninstall", "tombolo-uninstall")

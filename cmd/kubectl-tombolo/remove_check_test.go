@@ -15,7 +15,7 @@ import (
 )
 
 func withEmptyDir(pod *v1.Pod) *v1.Pod {
-	pod.Spec.Volumes = []v1.Volume{{Name: "cache", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}}}}
+	pod.Spec.Volumes = []v1.Volume{{Name: "cache", EmptyDir: &v1.EmptyDirVolumeSource{}}}
 	return pod
 }
 

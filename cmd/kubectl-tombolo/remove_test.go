@@ -57,7 +57,7 @@ func newRemoval(t *testing.T) *removal {
 
 // shopPod returns a pod, which has no controller if the kind is empty.
 func shopPod(name, controllerKind string) *v1.Pod {
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name}}
+	pod := &v1.Pod{Namespace: "shop", Name: name}
 	if controllerKind != "" {
 		pod.OwnerReferences = []metav1.OwnerReference{{Kind: controllerKind, Controller: new(true)}}
 	}
@@ -140,7 +140,7 @@ func TestRemoveRejectsOtherNodes(t *testing.T) {
 	c := newCluster(t)
 	c.addPool(spot)
 	c.setClaim("first")
-	c.add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "burst-0"}}, poolNode("burst-1", v1.ConditionTrue))
+	c.add(&v1.Node{Name: "burst-0"}, poolNode("burst-1", v1.ConditionTrue))
 	c.run("remove", "burst-0", "--force").expect(exitFailure, "does not belong to a pool")
 	c.run("remove", "burst-1").expect(exitFailure, "no host of pool burst is node burst-1")
 	c.run("remove", "burst-1", "--pool", spot.Name).expect(exitFailure, "check --namespace and --pool")

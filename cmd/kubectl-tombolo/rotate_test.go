@@ -12,7 +12,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clienttesting "k8s.io/client-go/testing"
 
@@ -153,7 +152,7 @@ func TestRotationStatusOnlyReads(t *testing.T) {
 }
 
 func TestOnlyAPodThatMayRunBlocksARotation(t *testing.T) {
-	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: "tombolo", Name: "shore-burst"}}
+	set := &appsv1.StatefulSet{Namespace: "tombolo", Name: "shore-burst"}
 	const pulling = "waiting: {reason: ImagePullBackOff}"
 	for name, tc := range map[string]struct {
 		object runtime.Object

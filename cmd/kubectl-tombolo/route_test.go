@@ -25,7 +25,7 @@ const routeToleration = "tolerate node.kubernetes.io/network-unavailable:NoSched
 func TestAddReportsARouteThatFailsAfterTheNodeIsReady(t *testing.T) {
 	for _, result := range []v1.NodeCondition{routeFailed, routeCreated, {}} {
 		m := newMachines(t)
-		m.add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "vm"}, Status: v1.NodeStatus{Conditions: []v1.NodeCondition{routeCreated}}})
+		m.add(&v1.Node{Name: "vm", Status: v1.NodeStatus{Conditions: []v1.NodeCondition{routeCreated}}})
 		m.skipWaits().tick = func(skipped time.Duration) {
 			if skipped == 10*time.Second {
 				node := poolNode("burst-0", v1.ConditionTrue)

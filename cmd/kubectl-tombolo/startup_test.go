@@ -34,7 +34,7 @@ func (c *cluster) addSlotPods(age time.Duration, statuses ...string) {
 
 // hideCA serves the pool's Secret as the chart creates it, until the clock has skipped the duration.
 func (c *cluster) hideCA(clock *skippingClock, duration time.Duration) {
-	empty := &v1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: burst.Secret.Namespace, Name: burst.Secret.Name}}
+	empty := &v1.Secret{Namespace: burst.Secret.Namespace, Name: burst.Secret.Name}
 	c.PrependReactor("get", "secrets", func(clienttesting.Action) (bool, runtime.Object, error) {
 		return clock.skipped < duration, empty, nil
 	})
@@ -53,7 +53,7 @@ func TestCommandsWaitForANewPool(t *testing.T) {
 
 func TestAddReportsWhyThePoolIsNotReady(t *testing.T) {
 	warning := func(reason, message string) *v1.Event {
-		return &v1.Event{ObjectMeta: metav1.ObjectMeta{Namespace: "tombolo"}, Type: v1.EventTypeWarning, Reason: reason, Message: message}
+		return &v1.Event{Namespace: "tombolo", Type: v1.EventTypeWarning, Reason: reason, Message: message}
 	}
 	for want, prepare := range map[string]func(*machines){
 		"tombolo/shore-burst-0: ImagePullBackOff: container node: denied": func(m *machines) { m.addSlotPods(0, podPulling) },

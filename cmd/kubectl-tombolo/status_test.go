@@ -23,7 +23,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
@@ -90,7 +89,7 @@ func (a statusAPI) runCommand(t *testing.T, command string, args ...string) resu
 
 // addNode adds a Node, and the response of its process unless that is nil.
 func (a statusAPI) addNode(name string, ready v1.ConditionStatus, response any) *v1.Node {
-	node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{upgrade.AnnotationVersion: "v0.1.0"}}}
+	node := &v1.Node{Name: name, Annotations: map[string]string{upgrade.AnnotationVersion: "v0.1.0"}}
 	node.Status.NodeInfo.KubeletVersion = "v1.37.2-tombolo.v0.1.5"
 	node.Status.Conditions = []v1.NodeCondition{{Type: v1.NodeReady, Status: ready}}
 	if ready == v1.ConditionFalse {
@@ -264,17 +263,17 @@ func TestStatusBundleOmitsCredentials(t *testing.T) {
 	container := v1.Container{
 		Name: "app", Image: "registry.example/app:1", Command: []string{"hidden-command"}, Args: []string{"--pin=hidden-argument"},
 		Env:           []v1.EnvVar{{Name: "DSN", Value: "hidden-env"}, {Name: "LONGER", Value: "hidden-env-hidden"}, {Name: "MODE", Value: "password"}, {Name: "SHORT", Value: "hidden"}},
-		LivenessProbe: &v1.Probe{ProbeHandler: v1.ProbeHandler{HTTPGet: handler}},
+		LivenessProbe: &v1.Probe{HTTPGet: handler},
 		Lifecycle: &v1.Lifecycle{
 			PreStop: &v1.LifecycleHandler{HTTPGet: handler}, PostStart: &v1.LifecycleHandler{Exec: &v1.ExecAction{Command: []string{"hidden-hook"}}},
 		},
 	}
 	pod := v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "web", Namespace: "team", UID: "web-uid", Annotations: map[string]string{v1.LastAppliedConfigAnnotation: "hidden-copy"}},
+		Name: "web", Namespace: "team", UID: "web-uid", Annotations: map[string]string{v1.LastAppliedConfigAnnotation: "hidden-copy"},
 		Spec: v1.PodSpec{
 			Containers: []v1.Container{container}, InitContainers: []v1.Container{container},
 			EphemeralContainers: []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon(container)}},
-			Volumes:             []v1.Volume{{VolumeSource: v1.VolumeSource{CSI: &v1.CSIVolumeSource{VolumeAttributes: map[string]string{"pin": "hidden-csi"}}}}},
+			Volumes:             []v1.Volume{{CSI: &v1.CSIVolumeSource{VolumeAttributes: map[string]string{"pin": "hidden-csi"}}}},
 		},
 		Status: v1.PodStatus{ContainerStatuses: []v1.ContainerStatus{{State: v1.ContainerState{
 			Terminated: &v1.ContainerStateTerminated{Message: "cannot open hidden-env-hidden"},

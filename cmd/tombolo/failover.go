@@ -117,7 +117,7 @@ func (o *failoverOptions) serveSharedWatch(ctx context.Context, p *process) erro
 		return err
 	}
 	return sharedwatch.Serve(ctx, sharedwatch.ServerOptions{
-		API:     sharedwatch.API{Client: client, Pods: objectcache.AllPods(client)},
+		Client: client, Pods: objectcache.AllPods(client),
 		Secret:  types.NamespacedName{Namespace: o.Namespace, Name: o.watchSecret},
 		Address: o.watchAddress,
 		Clock:   p.clock,

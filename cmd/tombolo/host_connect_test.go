@@ -167,12 +167,12 @@ func TestServiceGetsTheTrustStoreOfAWebSocketJoin(t *testing.T) {
 	env := map[string]string{"SSL_CERT_FILE": "ca.crt", "SSL_CERT_DIR": "/etc/a:b"}
 	p := &process{lookupEnv: func(name string) (string, bool) { v, ok := env[name]; return v, ok }}
 	for address, want := range map[string][2]string{"wss://example.com": {dir + "/ca.crt", "/etc/a:" + dir + "/b"}, "example.com:8470": {}} {
-		got, err := (&hostJoinOptions{connectOptions: connectOptions{address: address}}).serviceEnvironment(p, "")
+		got, err := (&hostJoinOptions{address: address}).serviceEnvironment(p, "")
 		if err != nil || got["TOMBOLO_CONNECT"] != address || [2]string{got["SSL_CERT_FILE"], got["SSL_CERT_DIR"]} != want {
 			t.Errorf("%s: the environment is %v, %v; want %q", address, got, err, want)
 		}
 	}
-	got, err := (&hostJoinOptions{connectOptions: connectOptions{address: "example.com:8470"}}).serviceEnvironment(p, "https://proxy:443")
+	got, err := (&hostJoinOptions{address: "example.com:8470"}).serviceEnvironment(p, "https://proxy:443")
 	if err != nil || got["SSL_CERT_FILE"] != dir+"/ca.crt" {
 		t.Errorf("with an https:// proxy, the environment is %v, %v", got, err)
 	}

@@ -37,7 +37,7 @@ func (o *ownPodOptions) parse() (_ failovernode.Pod, ok bool) {
 	if len(parts) != 3 || slices.Contains(parts, "") {
 		return failovernode.Pod{}, false
 	}
-	return failovernode.Pod{NamespacedName: types.NamespacedName{Namespace: parts[0], Name: parts[1]}, UID: types.UID(parts[2])}, true
+	return failovernode.Pod{Namespace: parts[0], Name: parts[1], UID: types.UID(parts[2])}, true
 }
 
 func (o *ownPodOptions) check() []error {

@@ -57,14 +57,14 @@ func newCommandPool(t *testing.T, size int) *commandPool {
 func startCommandPool(t *testing.T, size int, releaseAfter, validity time.Duration) *commandPool {
 	t.Helper()
 	secret := types.NamespacedName{Namespace: "tombolo", Name: "state"}
-	c := &commandPool{T: t, api: fake.NewSimpleClientset(&v1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: secret.Namespace, Name: secret.Name}})}
+	c := &commandPool{T: t, api: fake.NewSimpleClientset(&v1.Secret{Namespace: secret.Namespace, Name: secret.Name})}
 	c.store = poolstore.NewStore(c.api, secret, clock.RealClock{})
 	root := t.TempDir()
 	c.system = hostservice.System{Root: root, Binary: filepath.Join(root, "systemctl"), Systemctl: filepath.Join(root, "systemctl")}
 	noError(t, os.MkdirAll(filepath.Join(root, "etc/systemd/system"), 0o755))
 	noError(t, os.WriteFile(c.system.Systemctl, []byte("#!/bin/sh\necho \"$*\" >> \"$0.log\"\n"), 0o755))
 	for slot := range size {
-		noError(t, c.api.Tracker().Add(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: secret.Namespace, Name: poolstore.NodeName(secret.Name, slot)}}))
+		noError(t, c.api.Tracker().Add(&coordinationv1.Lease{Namespace: secret.Namespace, Name: poolstore.NodeName(secret.Name, slot)}))
 		public, peers := listenLoopback(t), listenLoopback(t)
 		c.address = public.Addr().String()
 		log := &output{}
@@ -392,7 +392,7 @@ func TestJoinWaitsForASlotThatIsBeingReleased(t *testing.T) {
 	c, m := newCommandPool(t, 1), newPoolMachine(t)
 	invitation, _ := c.token()
 	c.want(exitSuccess, "Joined as burst-0", m.host("join", invitation)...)
-	noError(t, c.api.Tracker().Add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "burst-0"}})) // without the pool's label, it blocks the slot
+	noError(t, c.api.Tracker().Add(&v1.Node{Name: "burst-0"})) // without the pool's label, it blocks the slot
 	c.want(exitSuccess, "", "token", "revoke", "burst-0")
 	out, wait := c.start(t.Context(), newPoolMachine(t).host("join", invitation, "--timeout=1h")...)
 	out.await(t, "retrying for .*Node of a former host")
@@ -483,7 +483,7 @@ func TestLeaveWaitsForPodsAndRemovesTheRest(t *testing.T) {
 	log, _ := c.start(t.Context(), m.host("--connect", c.address)...)
 	log.await(t, "Connecting to the node")
 	noError(t, c.api.Tracker().Add(&v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db", DeletionTimestamp: new(metav1.Now())}, Spec: v1.PodSpec{NodeName: "burst-0"},
+		Namespace: "shop", Name: "db", DeletionTimestamp: new(metav1.Now()), Spec: v1.PodSpec{NodeName: "burst-0"},
 	}))
 
 	out, wait := c.start(t.Context(), m.host("leave", "--timeout=1h")...)

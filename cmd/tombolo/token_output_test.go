@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 func TestTokenCreateOutput(t *testing.T) {
@@ -34,9 +33,8 @@ func TestTokenCreateOutput(t *testing.T) {
 	}
 	c.want(exitSuccess, "burst-0", newPoolMachine(t).host("join", printed[1])...)
 
-	noError(t, c.api.Tracker().Add(&v1.Service{ObjectMeta: metav1.ObjectMeta{
-		Namespace: "tombolo", Name: "state-link", Annotations: map[string]string{"tombolo.dev/endpoint": "wss://example.com/burst"},
-	}}))
+	noError(t, c.api.Tracker().Add(&v1.Service{
+		Namespace: "tombolo", Name: "state-link", Annotations: map[string]string{"tombolo.dev/endpoint": "wss://example.com/burst"}}))
 	data := create(exitSuccess, "#cloud-config-archive\n", "--output", "cloud-init", "--", "--leave-on-shutdown")
 	if !regexp.MustCompile(` https://example.com/burst/join.sh.* sh --leave-on-shutdown &&`).MatchString(data) {
 		t.Errorf("the user data lacks the Service's address or the flag:\n%s", data)

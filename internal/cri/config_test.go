@@ -11,13 +11,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/ptr"
 )
 
 func somePod(spec v1.PodSpec) *v1.Pod {
-	return &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "u", Name: "p", Namespace: "ns"}, Spec: spec}
+	return &v1.Pod{UID: "u", Name: "p", Namespace: "ns", Spec: spec}
 }
 
 func TestContainerConfigErrors(t *testing.T) {

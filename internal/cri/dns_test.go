@@ -11,7 +11,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/testing/protocmp"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
@@ -91,7 +90,7 @@ func TestDNSConfigByPolicy(t *testing.T) {
 	} {
 		t.Run(tt.desc, func(t *testing.T) {
 			in := DNSInput{
-				Pod:        &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "p", Namespace: "ns", UID: "u"}, Spec: tt.spec},
+				Pod:        &v1.Pod{Name: "p", Namespace: "ns", UID: "u", Spec: tt.spec},
 				ClusterDNS: []string{"10.96.0.10", "10.96.0.11"}, ClusterDomain: "cluster.local", ResolvConf: host,
 			}
 			if tt.noCluster {

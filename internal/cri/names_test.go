@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // TestContainerHashIsStable pins the hashes that deployed containers carry, because a change restarts them all.
@@ -31,7 +30,7 @@ func TestContainerHashIsStable(t *testing.T) {
 }
 
 func TestLogPaths(t *testing.T) {
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "u-1", Name: "web", Namespace: "shop"}}
+	pod := &v1.Pod{UID: "u-1", Name: "web", Namespace: "shop"}
 	if got, want := LogDirectory("/var/log/pods", pod), "/var/log/pods/shop_web_u-1"; got != want {
 		t.Errorf("directory %s, want %s", got, want)
 	}
@@ -71,7 +70,7 @@ func TestSandboxHostname(t *testing.T) {
 		},
 	} {
 		t.Run(tt.desc, func(t *testing.T) {
-			pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: tt.name, Namespace: "ns"}, Spec: tt.spec}
+			pod := &v1.Pod{Name: tt.name, Namespace: "ns", Spec: tt.spec}
 			got, err := SandboxHostname(pod, "cluster.local")
 			if got != tt.want || (err != nil) != (tt.err != "") || (err != nil && !strings.Contains(err.Error(), tt.err)) {
 				t.Errorf("got %q, %v, want %q, %q", got, err, tt.want, tt.err)

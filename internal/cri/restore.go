@@ -11,7 +11,6 @@ import (
 	"strconv"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // RestorePod reconstructs a pod that is gone from the API from its containers' annotations. The result is enough to terminate
@@ -20,7 +19,7 @@ import (
 //
 // The pod is usable even if an error is returned; the error lists the invalid annotations that were skipped.
 func RestorePod(st *PodStatus) (*v1.Pod, error) {
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: st.UID, Name: st.Name, Namespace: st.Namespace}}
+	pod := &v1.Pod{UID: st.UID, Name: st.Name, Namespace: st.Namespace}
 	if len(st.Sandboxes) > 0 {
 		pod.Spec.HostNetwork = st.Sandboxes[0].HostNetwork
 	}

@@ -9,13 +9,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
 func TestRestoredPodCanBeTerminatedLikeTheOriginal(t *testing.T) {
 	original := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{UID: "u", Name: "web", Namespace: "shop", DeletionGracePeriodSeconds: new(int64(5))},
+		UID: "u", Name: "web", Namespace: "shop", DeletionGracePeriodSeconds: new(int64(5)),
 		Spec: v1.PodSpec{
 			TerminationGracePeriodSeconds: new(int64(45)),
 			Containers: []v1.Container{{
@@ -63,7 +62,7 @@ func TestRestoredPodSurvivesBrokenAnnotations(t *testing.T) {
 		}
 	}
 	want := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{UID: "u", Name: "p", Namespace: "n"},
+		UID: "u", Name: "p", Namespace: "n",
 		Spec: v1.PodSpec{
 			HostNetwork: true, TerminationGracePeriodSeconds: new(int64(12)),
 			Containers: []v1.Container{{Name: "bad"}, {Name: "good"}},

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 func TestAddressType(t *testing.T) {
@@ -16,7 +15,7 @@ func TestAddressType(t *testing.T) {
 	openShift := Server{Groups: []string{"config.openshift.io"}} // its kubelet-preferred-address-types has only InternalIP
 	servers := func(key string, args ...string) (nodes []v1.Node) {
 		for _, text := range args {
-			nodes = append(nodes, v1.Node{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{key: text}}})
+			nodes = append(nodes, v1.Node{Annotations: map[string]string{key: text}})
 		}
 		return nodes
 	}

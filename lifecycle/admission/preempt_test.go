@@ -9,7 +9,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -21,8 +20,8 @@ func requesting(name string, priority int32, resourceName v1.ResourceName, amoun
 		resources.Limits = resources.Requests
 	}
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID(name)},
-		Spec:       v1.PodSpec{Priority: &priority, Containers: []v1.Container{{Name: "main", Resources: resources}}},
+		Name: name, UID: types.UID(name),
+		Spec: v1.PodSpec{Priority: &priority, Containers: []v1.Container{{Name: "main", Resources: resources}}},
 	}
 }
 

@@ -108,8 +108,8 @@ func countEntries(v reflect.Value) (n int) {
 			n += 1 + countEntries(v.Index(i))
 		}
 	case reflect.Struct:
-		for i := range v.NumField() {
-			if field := v.Field(i); field.CanInterface() { // a timestamp's unexported fields lead to the time zone's tables
+		for _, field := range v.Fields() {
+			if field := field; field.CanInterface() { // a timestamp's unexported fields lead to the time zone's tables
 				n += countEntries(field)
 			}
 		}

@@ -24,9 +24,9 @@ func podWithContainers(uid string, n int, c v1.Container) *v1.Pod {
 func TestPodThatIsTooLargeIsRejected(t *testing.T) {
 	megabyte := strings.Repeat("x", 1e6)
 	tokens := podWithContainers("a", 1, v1.Container{})
-	tokens.Spec.Volumes = []v1.Volume{{VolumeSource: v1.VolumeSource{Projected: &v1.ProjectedVolumeSource{
+	tokens.Spec.Volumes = []v1.Volume{{Projected: &v1.ProjectedVolumeSource{
 		Sources: slices.Repeat([]v1.VolumeProjection{{ServiceAccountToken: &v1.ServiceAccountTokenProjection{}}}, 20_000),
-	}}}}
+	}}}
 	for field, pod := range map[string]*v1.Pod{
 		"its containers": podWithContainers("a", 1000, v1.Container{}),
 		"its volumes":    tokens,
@@ -36,7 +36,7 @@ func TestPodThatIsTooLargeIsRejected(t *testing.T) {
 		}),
 		"its probes": podWithContainers("a", 1, v1.Container{
 			Env:           []v1.EnvVar{{Name: "A", Value: megabyte}},
-			LivenessProbe: &v1.Probe{ProbeHandler: v1.ProbeHandler{Exec: &v1.ExecAction{Command: slices.Repeat([]string{"$(A)"}, 1000)}}},
+			LivenessProbe: &v1.Probe{Exec: &v1.ExecAction{Command: slices.Repeat([]string{"$(A)"}, 1000)}},
 		}),
 	} {
 		var r *Rejection

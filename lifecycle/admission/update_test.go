@@ -12,8 +12,8 @@ import (
 )
 
 func TestCheckUpdateReportsOnlyIneffectiveChanges(t *testing.T) {
-	debug := v1.EphemeralContainer{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "debug"}}
-	second := v1.EphemeralContainer{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "second", Resources: v1.ResourceRequirements{Claims: []v1.ResourceClaim{{}}}}}
+	debug := v1.EphemeralContainer{Name: "debug"}
+	second := v1.EphemeralContainer{Name: "second", Resources: v1.ResourceRequirements{Claims: []v1.ResourceClaim{{}}}}
 	for _, tc := range []struct {
 		name   string
 		before func(*v1.Pod)

@@ -8,15 +8,13 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 func TestFieldReturnsPodMetadata(t *testing.T) {
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{
+	pod := &v1.Pod{
 		Name: "p", Namespace: "ns", UID: "u",
 		Labels:      map[string]string{"b": "2", "a": "1"},
-		Annotations: map[string]string{"quote": "say \"hi\"\n\tö\x00", "example.com/k['x']": "odd"},
-	}}
+		Annotations: map[string]string{"quote": "say \"hi\"\n\tö\x00", "example.com/k['x']": "odd"}}
 	for path, want := range map[string]string{
 		"metadata.name":                              "p",
 		"metadata.namespace":                         "ns",

@@ -33,7 +33,7 @@ func container(name, limit string) v1.Container {
 // podWith has an emptyDir and two containers with those limits.
 func podWith(dir, first, second string) *v1.Pod {
 	return &v1.Pod{Spec: v1.PodSpec{
-		Volumes:    []v1.Volume{{Name: "cache", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{SizeLimit: quantity(dir)}}}},
+		Volumes:    []v1.Volume{{Name: "cache", EmptyDir: &v1.EmptyDirVolumeSource{SizeLimit: quantity(dir)}}},
 		Containers: []v1.Container{container("one", first), container("two", second)},
 	}}
 }

@@ -22,8 +22,8 @@ func TestResumedHookKeepsItsTimeAfterTheHostClockIsAdvanced(t *testing.T) {
 	}
 	now := noon.Add(20 * time.Second)
 	j := job{
-		Runner: &Runner{opts: Options{Clock: testingclock.NewFakeClock(now), ClockOffset: func() time.Duration { return 0 }}},
-		Hook:   Hook{Container: &v1.Container{Name: "main"}}, pod: pod, deadline: now.Add(time.Minute),
+		Runner:    &Runner{opts: Options{Clock: testingclock.NewFakeClock(now), ClockOffset: func() time.Duration { return 0 }}},
+		Container: &v1.Container{Name: "main"}, pod: pod, deadline: now.Add(time.Minute),
 	}
 	if got := j.remainingFor(&cri.ContainerStatus{StartedAt: noon.Add(-3 * time.Hour)}); got != 40*time.Second {
 		t.Errorf("the hook has %s left, want 40s", got)

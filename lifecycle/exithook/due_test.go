@@ -20,7 +20,7 @@ var noon = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 func somePod() *v1.Pod {
 	hook := &v1.Lifecycle{PreStop: &v1.LifecycleHandler{Exec: &v1.ExecAction{Command: []string{"bye"}}}}
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{UID: "u", Name: "p", Namespace: "ns", Annotations: map[string]string{Annotation: "true"}},
+		UID: "u", Name: "p", Namespace: "ns", Annotations: map[string]string{Annotation: "true"},
 		Spec: v1.PodSpec{
 			RestartPolicy: v1.RestartPolicyOnFailure,
 			Containers:    []v1.Container{{Name: "a", Lifecycle: hook}, {Name: "b", Lifecycle: hook}, {Name: "c"}},

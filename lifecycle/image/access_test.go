@@ -19,7 +19,6 @@ import (
 	"github.com/containerd/errdefs"
 	gocmp "github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
@@ -86,7 +85,7 @@ func (f fakeSecrets) Secret(_ context.Context, pod *v1.Pod, name string) (*v1.Se
 func (f fakeSecrets) put(name, uid, registry, login string) {
 	user, password, _ := strings.Cut(login, ":")
 	f[name] = &v1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, UID: types.UID(uid)}, Type: v1.SecretTypeDockerConfigJson,
+		Namespace: "default", Name: name, UID: types.UID(uid), Type: v1.SecretTypeDockerConfigJson,
 		Data: map[string][]byte{v1.DockerConfigJsonKey: fmt.Appendf(nil, `{"auths":{%q:{"username":%q,"password":%q}}}`, registry, user, password)},
 	}
 }
@@ -208,7 +207,7 @@ func TestMissingPullSecretsAreSkippedAndReportedOnFailure(t *testing.T) {
 	i := newAccessEnv("me:good")
 	i.secrets.put("good", "1", "r.example.com", "me:good")
 	i.secrets["broken"] = &v1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "broken"}, Type: v1.SecretTypeDockerConfigJson,
+		Namespace: "default", Name: "broken", Type: v1.SecretTypeDockerConfigJson,
 		Data: map[string][]byte{v1.DockerConfigJsonKey: []byte("hunter2")},
 	}
 	const unread = " Warning FailedToRetrieveImagePullSecret Unable to retrieve some image pull secrets (gone, broken); attempting to pull the image may not succeed."

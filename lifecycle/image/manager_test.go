@@ -16,7 +16,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
@@ -113,7 +112,7 @@ func newBench(images *fakeImages, maxParallel int) *bench {
 // testPod has a regular container "web" and an init container "prepare" of the image and policy.
 func testPod(uid, image string, policy v1.PullPolicy) *v1.Pod {
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "p", UID: types.UID(uid), Annotations: map[string]string{"a": "b"}},
+		Namespace: "default", Name: "p", UID: types.UID(uid), Annotations: map[string]string{"a": "b"},
 		Spec: v1.PodSpec{
 			InitContainers: []v1.Container{{Name: "prepare", Image: image, ImagePullPolicy: policy}},
 			Containers:     []v1.Container{{Name: "web", Image: image, ImagePullPolicy: policy}},

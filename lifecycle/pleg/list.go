@@ -10,7 +10,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
@@ -149,7 +148,7 @@ func (s *snapshot) mayRun() bool {
 // static reports whether the annotations of a sandbox mark the pod as a static pod.
 func (s *snapshot) static() bool {
 	return slices.ContainsFunc(s.sandboxes, func(box *runtimeapi.PodSandbox) bool {
-		return cri.Static(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: box.GetAnnotations()}})
+		return cri.Static(&v1.Pod{Annotations: box.GetAnnotations()})
 	})
 }
 

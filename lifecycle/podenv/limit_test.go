@@ -51,7 +51,7 @@ func TestOversizedEnvironmentFailsBeforeItIsCopied(t *testing.T) {
 		return v1.Container{Env: numbered(100, func(name string) v1.EnvVar { return v1.EnvVar{Name: name, ValueFrom: new(source(name))} })}
 	}
 	envFrom := func(object string) v1.Container {
-		ref := &v1.ConfigMapEnvSource{LocalObjectReference: v1.LocalObjectReference{Name: object}}
+		ref := &v1.ConfigMapEnvSource{Name: object}
 		return v1.Container{EnvFrom: numbered(100, func(name string) v1.EnvFromSource { return v1.EnvFromSource{Prefix: name, ConfigMapRef: ref} })}
 	}
 	one := []v1.EnvVar{{Name: "A", Value: megabyte}}
@@ -129,7 +129,7 @@ func (f *freshObjects) ConfigMap(context.Context, *v1.Pod, string) (*v1.ConfigMa
 
 func TestResolveDoesNotRetainManyLargeObjects(t *testing.T) {
 	env := numbered(40, func(name string) v1.EnvVar {
-		ref := &v1.ConfigMapKeySelector{LocalObjectReference: v1.LocalObjectReference{Name: name}, Key: "k"}
+		ref := &v1.ConfigMapKeySelector{Name: name, Key: "k"}
 		return v1.EnvVar{Name: name, ValueFrom: &v1.EnvVarSource{ConfigMapKeyRef: ref}}
 	})
 	objects, before := &freshObjects{}, heap.LiveMiB()

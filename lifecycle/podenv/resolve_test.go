@@ -13,7 +13,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
 )
@@ -84,9 +83,7 @@ func objects() *fakeObjects {
 
 func testPod() *v1.Pod {
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "ns", Name: "p", UID: "u", Labels: map[string]string{"app": "web"}, Annotations: map[string]string{"x/y": "note"},
-		},
+		Namespace: "ns", Name: "p", UID: "u", Labels: map[string]string{"app": "web"}, Annotations: map[string]string{"x/y": "note"},
 		Spec: v1.PodSpec{NodeName: "n1", ServiceAccountName: "sa", EnableServiceLinks: ptr.To(true)},
 	}
 }
@@ -297,7 +294,7 @@ func TestUnknownNodePropertyIsAnError(t *testing.T) {
 }
 
 func service(name, ip string, ports ...v1.ServicePort) *v1.Service {
-	return &v1.Service{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1.ServiceSpec{ClusterIP: ip, Ports: ports}}
+	return &v1.Service{Name: name, Spec: v1.ServiceSpec{ClusterIP: ip, Ports: ports}}
 }
 
 func TestServiceLinkVariables(t *testing.T) {

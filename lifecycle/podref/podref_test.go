@@ -8,16 +8,15 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 func TestContainerNamesTheFieldOfEachKindOfContainer(t *testing.T) {
 	pod := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "p", UID: "u", ResourceVersion: "7"},
+		Namespace: "ns", Name: "p", UID: "u", ResourceVersion: "7",
 		Spec: v1.PodSpec{
 			InitContainers:      []v1.Container{{Name: "setup"}},
 			Containers:          []v1.Container{{Name: "web"}},
-			EphemeralContainers: []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "debug"}}},
+			EphemeralContainers: []v1.EphemeralContainer{{Name: "debug"}},
 		},
 	}
 	for name, want := range map[string]string{

@@ -17,7 +17,7 @@ func podOfAllKinds() *v1.Pod {
 		InitContainers: []v1.Container{{Name: "setup"}, {Name: "proxy", RestartPolicy: new(v1.ContainerRestartPolicyAlways)}},
 		Containers:     []v1.Container{{Name: "web"}, {Name: "log"}},
 		EphemeralContainers: []v1.EphemeralContainer{
-			{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "debug", Image: "tools"}},
+			{Name: "debug", Image: "tools"},
 		},
 	}}
 }

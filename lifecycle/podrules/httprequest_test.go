@@ -9,14 +9,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 )
 
 var (
-	httpPod       = &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "p"}}
+	httpPod       = &v1.Pod{Namespace: "ns", Name: "p"}
 	httpContainer = &v1.Container{Name: "main", Ports: []v1.ContainerPort{{Name: "web", ContainerPort: 8080}, {Name: "90", ContainerPort: 9000}}}
 )
 

@@ -73,7 +73,7 @@ func TestRestartable(t *testing.T) {
 
 func TestShouldRestart(t *testing.T) {
 	never := &v1.Pod{Spec: v1.PodSpec{RestartPolicy: v1.RestartPolicyNever}}
-	deleted := &v1.Pod{ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: &metav1.Time{}}}
+	deleted := &v1.Pod{DeletionTimestamp: &metav1.Time{}}
 	for _, tt := range []struct {
 		desc   string
 		pod    *v1.Pod

@@ -20,8 +20,8 @@ import (
 // testPod builds a pod; names before "|" are init containers: "setup|web,side".
 func testPod(policy v1.RestartPolicy, containers string) *v1.Pod {
 	pod := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "shop", UID: "uid-1"},
-		Spec:       v1.PodSpec{RestartPolicy: policy},
+		Namespace: "default", Name: "shop", UID: "uid-1",
+		Spec: v1.PodSpec{RestartPolicy: policy},
 	}
 	before, regular, hasInit := strings.Cut(containers, "|")
 	if !hasInit {
@@ -259,7 +259,7 @@ func TestKillMessages(t *testing.T) {
 
 func TestEphemeralContainersOutsideTheSandboxAreStrays(t *testing.T) {
 	pod := testPod(v1.RestartPolicyAlways, "web")
-	pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "debug"}}}
+	pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{Name: "debug"}}
 	status := testStatus(t, pod, "1+ 0-", "web@1 running", "debug@0 running")
 	if got := summary(pod, actionsFor(Input{Pod: pod, Status: status})); got != "kill debug#1 (Stray)" {
 		t.Errorf("got %q, want only a kill of the stray container", got)

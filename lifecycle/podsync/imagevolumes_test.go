@@ -15,7 +15,7 @@ import (
 
 // withImageVolume makes every container mount an image.
 func withImageVolume(pod *v1.Pod) {
-	pod.Spec.Volumes = []v1.Volume{{Name: "tools", VolumeSource: v1.VolumeSource{Image: &v1.ImageVolumeSource{Reference: "tools:1", PullPolicy: v1.PullAlways}}}}
+	pod.Spec.Volumes = []v1.Volume{{Name: "tools", Image: &v1.ImageVolumeSource{Reference: "tools:1", PullPolicy: v1.PullAlways}}}
 	for i := range pod.Spec.Containers {
 		pod.Spec.Containers[i].VolumeMounts = []v1.VolumeMount{{Name: "tools", MountPath: "/tools"}}
 	}

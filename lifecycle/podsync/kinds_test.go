@@ -153,7 +153,7 @@ func TestRestartAllResumesAfterInterruption(t *testing.T) {
 
 func debugContainer(target string) []v1.EphemeralContainer {
 	return []v1.EphemeralContainer{{
-		EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "debug", Image: "registry.test/debug:1"}, TargetContainerName: target,
+		Name: "debug", Image: "registry.test/debug:1", TargetContainerName: target,
 	}}
 }
 

@@ -222,7 +222,7 @@ func TestEphemeralContainersStartOnce(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			pod := testPod(tc.policy, "setup|web")
 			mark(t, pod, "web:all42")
-			pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "debug"}}}
+			pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{Name: "debug"}}
 			pod.Status.EphemeralContainerStatuses = tc.statuses
 			if tc.want == "remove web#0" {
 				pod.Spec.Containers[0].RestartPolicy = new(v1.ContainerRestartPolicyNever)

@@ -20,8 +20,8 @@ var t0 = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 
 func pod(grace int64) *v1.Pod {
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{UID: "u1", Namespace: "ns", Name: "p"},
-		Spec:       v1.PodSpec{TerminationGracePeriodSeconds: ptr.To(grace)},
+		UID: "u1", Namespace: "ns", Name: "p",
+		Spec: v1.PodSpec{TerminationGracePeriodSeconds: ptr.To(grace)},
 	}
 }
 

@@ -19,7 +19,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/client-go/tools/record"
@@ -195,7 +194,7 @@ func (w *world) pass(until time.Duration) { time.Sleep(until - time.Since(w.begi
 
 func execProbe(edit ...func(*v1.Probe)) *v1.Probe {
 	p := &v1.Probe{
-		ProbeHandler:   v1.ProbeHandler{Exec: &v1.ExecAction{Command: []string{"check", "$(A)", "$(B)"}}},
+		Exec:           &v1.ExecAction{Command: []string{"check", "$(A)", "$(B)"}},
 		TimeoutSeconds: 1, PeriodSeconds: 10, SuccessThreshold: 1, FailureThreshold: 3,
 	}
 	for _, e := range edit {
@@ -208,8 +207,8 @@ func testPod(uid string, edit func(*v1.Container)) *v1.Pod {
 	c := v1.Container{Name: "main", Env: []v1.EnvVar{{Name: "A", Value: "1"}, {Name: "B", ValueFrom: &v1.EnvVarSource{}}}}
 	edit(&c)
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{UID: types.UID(uid), Namespace: "ns", Name: "pod-" + uid},
-		Spec:       v1.PodSpec{Containers: []v1.Container{c}},
+		UID: types.UID(uid), Namespace: "ns", Name: "pod-" + uid,
+		Spec: v1.PodSpec{Containers: []v1.Container{c}},
 	}
 }
 
@@ -384,7 +383,7 @@ func TestOtherProbesWaitForStartupProbe(t *testing.T) {
 		w.pass(time.Minute)
 		w.m.Sync(testPod("a", func(c *v1.Container) {
 			c.StartupProbe = execProbe(func(p *v1.Probe) { p.FailureThreshold = 30 })
-			c.LivenessProbe = &v1.Probe{ProbeHandler: v1.ProbeHandler{GRPC: &v1.GRPCAction{Port: 1}}, PeriodSeconds: 600}
+			c.LivenessProbe = &v1.Probe{GRPC: &v1.GRPCAction{Port: 1}, PeriodSeconds: 600}
 		}))
 		w.pass(115 * time.Second)
 		if len(w.triedAt("net")) != 0 {

@@ -103,7 +103,7 @@ func res(s string) v1.ResourceRequirements {
 }
 
 func podOf(generation int64, resources ...string) *v1.Pod {
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "u", Name: "p", Namespace: "n", Generation: generation}}
+	pod := &v1.Pod{UID: "u", Name: "p", Namespace: "n", Generation: generation}
 	for i, r := range resources {
 		pod.Spec.Containers = append(pod.Spec.Containers, v1.Container{Name: fmt.Sprintf("c%d", i), Resources: res(r)})
 	}

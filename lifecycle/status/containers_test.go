@@ -291,7 +291,7 @@ func TestRestartCountNeverDropsBelowAPIStatus(t *testing.T) {
 
 func TestEphemeralContainersAreNeverReady(t *testing.T) {
 	pod := &v1.Pod{Spec: v1.PodSpec{EphemeralContainers: []v1.EphemeralContainer{
-		{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "a"}},
+		{Name: "a"},
 	}}}
 	status := generate(Input{Pod: pod, Runtime: &cri.PodStatus{Containers: []cri.ContainerStatus{rec(0, cri.ContainerRunning, 1)}}})
 	st := status.EphemeralContainerStatuses[0]

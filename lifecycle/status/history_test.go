@@ -75,7 +75,7 @@ func newHistory(choice byte) *history {
 		waiting:   map[string]bool{},
 		probes:    map[string]podrules.ProbeResult{},
 		pod: &v1.Pod{
-			ObjectMeta: metav1.ObjectMeta{UID: "u1", Name: "p", Namespace: "n"},
+			UID: "u1", Name: "p", Namespace: "n",
 			Spec: v1.PodSpec{
 				RestartPolicy: policies[int(choice)%len(policies)],
 				Containers:    []v1.Container{{Name: "b"}, {Name: "a"}},
@@ -83,7 +83,7 @@ func newHistory(choice byte) *history {
 		},
 	}
 	if choice&0x20 != 0 {
-		h.pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "e"}}}
+		h.pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{Name: "e"}}
 	}
 	if choice&0x40 != 0 { // exit code 3 restarts all containers
 		for i := range h.pod.Spec.Containers {

@@ -57,9 +57,9 @@ func pass(d time.Duration) {
 
 func podNamed(name string) *v1.Pod {
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, UID: types.UID("uid-" + name)},
-		Spec:       v1.PodSpec{RestartPolicy: v1.RestartPolicyNever, Containers: []v1.Container{{Name: "a"}}},
-		Status:     v1.PodStatus{Phase: v1.PodPending},
+		Namespace: "ns", Name: name, UID: types.UID("uid-" + name),
+		Spec:   v1.PodSpec{RestartPolicy: v1.RestartPolicyNever, Containers: []v1.Container{{Name: "a"}}},
+		Status: v1.PodStatus{Phase: v1.PodPending},
 	}
 }
 

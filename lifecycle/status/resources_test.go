@@ -25,7 +25,7 @@ func both(cpu, memory string) v1.ResourceRequirements {
 
 func resizedPod() *v1.Pod {
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Generation: 7},
+		Generation: 7,
 		Spec:       v1.PodSpec{Containers: []v1.Container{{Name: "a", Resources: both("2", "2Gi")}}},
 	}
 }

@@ -13,7 +13,6 @@ import (
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/record"
@@ -45,8 +44,8 @@ type bench struct {
 func newBench(rt *fakecri.Runtime, graceSeconds int64, withHook map[string]bool, containers ...string) *bench {
 	b := &bench{rt: rt, hooks: newFakeHooks(), events: &events{}}
 	b.pod = &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: podName, UID: podUID},
-		Spec:       v1.PodSpec{TerminationGracePeriodSeconds: &graceSeconds},
+		Namespace: "default", Name: podName, UID: podUID,
+		Spec: v1.PodSpec{TerminationGracePeriodSeconds: &graceSeconds},
 	}
 	for _, name := range containers {
 		c := v1.Container{Name: name}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 )
@@ -49,8 +48,8 @@ func TestPodGrace(t *testing.T) {
 		{"spec", &v1.Pod{Spec: v1.PodSpec{TerminationGracePeriodSeconds: new(int64(45))}}, 45 * time.Second},
 		{"zero in the spec", &v1.Pod{Spec: v1.PodSpec{TerminationGracePeriodSeconds: new(int64(0))}}, 0},
 		{"the deletion overrides the spec", &v1.Pod{
-			ObjectMeta: metav1.ObjectMeta{DeletionGracePeriodSeconds: new(int64(7))},
-			Spec:       v1.PodSpec{TerminationGracePeriodSeconds: new(int64(45))},
+			DeletionGracePeriodSeconds: new(int64(7)),
+			Spec:                       v1.PodSpec{TerminationGracePeriodSeconds: new(int64(45))},
 		}, 7 * time.Second},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

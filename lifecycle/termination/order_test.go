@@ -199,7 +199,7 @@ func TestPredecessors(t *testing.T) {
 		},
 		Containers: []v1.Container{{Name: "a"}, {Name: "b"}},
 		EphemeralContainers: []v1.EphemeralContainer{
-			{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "debug"}},
+			{Name: "debug"},
 		},
 	}}
 	var victims []*cri.ContainerStatus

@@ -37,16 +37,16 @@ func (f *fakeObjects) PersistentVolume(_ context.Context, name string) (*v1.Pers
 
 // claimed returns a pod that mounts a PVC, and the PVC, which is bound to a local volume.
 func claimed(edit ...func(*v1.Pod, *v1.PersistentVolumeClaim, *v1.PersistentVolume)) (*v1.Pod, *fakeObjects) {
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "p", UID: "u"}, Spec: v1.PodSpec{
-		Volumes: []v1.Volume{{Name: "data", VolumeSource: v1.VolumeSource{
-			PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "claim"}}}},
+	pod := &v1.Pod{Namespace: "ns", Name: "p", UID: "u", Spec: v1.PodSpec{
+		Volumes: []v1.Volume{{Name: "data",
+			PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "claim"}}},
 		Containers: []v1.Container{{Name: "web", VolumeMounts: []v1.VolumeMount{{Name: "data", MountPath: "/data"}}}},
 	}}
 	claim := &v1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "claim", UID: "c"}, Spec: v1.PersistentVolumeClaimSpec{VolumeName: "disk-1"},
+		Namespace: "ns", Name: "claim", UID: "c", Spec: v1.PersistentVolumeClaimSpec{VolumeName: "disk-1"},
 		Status: v1.PersistentVolumeClaimStatus{Phase: v1.ClaimBound},
 	}
-	pv := &v1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "disk-1"}, Spec: v1.PersistentVolumeSpec{
+	pv := &v1.PersistentVolume{Name: "disk-1", Spec: v1.PersistentVolumeSpec{
 		ClaimRef:               &v1.ObjectReference{UID: "c"},
 		PersistentVolumeSource: v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: "/mnt/disk"}},
 		NodeAffinity:           onNode("here"),
@@ -216,7 +216,7 @@ func TestBlockVolumeUsedOnlyByEphemeralContainer(t *testing.T) {
 	devices := pod.Spec.Containers[0].VolumeDevices
 	pod.Spec.Containers[0].VolumeDevices = nil
 	pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{
-		EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "debug", VolumeDevices: devices},
+		Name: "debug", VolumeDevices: devices,
 	}}
 	m := newManager(&fakeDirs{}, objects)
 	if err := m.Prepare(t.Context(), pod, false); err != nil {
@@ -310,7 +310,7 @@ func TestDeletedPVCStaysWithStartedPod(t *testing.T) {
 	}
 	_, gone := claimed(going)
 	*objects = *gone
-	pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "debug"}}}
+	pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{Name: "debug"}}
 	if err := m.Prepare(t.Context(), pod, false); err != nil || len(dirs.volumes) != 1 {
 		t.Errorf("a debug container: %v, volumes %v", err, dirs.volumes)
 	}
@@ -328,12 +328,12 @@ func TestDeletedPVCStaysWithStartedPod(t *testing.T) {
 
 func TestMountAliasNeverHidesAnotherClaim(t *testing.T) {
 	pod := &v1.Pod{Spec: v1.PodSpec{Volumes: []v1.Volume{
-		{Name: "data", VolumeSource: v1.VolumeSource{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "data"}}},
-		{Name: "scratch", VolumeSource: v1.VolumeSource{Ephemeral: &v1.EphemeralVolumeSource{}}},
-		{Name: "cache", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}}},
+		{Name: "data", PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "data"}},
+		{Name: "scratch", Ephemeral: &v1.EphemeralVolumeSource{}},
+		{Name: "cache", EmptyDir: &v1.EmptyDirVolumeSource{}},
 	}}}
 	for name, want := range map[string]string{"data": "", "scratch": "", "cache": "cache", "disk.example": "disk.example"} {
-		if got := mountAlias(pod, &v1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: name}}); got != want {
+		if got := mountAlias(pod, &v1.PersistentVolume{Name: name}); got != want {
 			t.Errorf("PersistentVolume %s has the alias %q, want %q", name, got, want)
 		}
 	}

@@ -29,7 +29,7 @@ func (f *fakeCSI) Release(context.Context, types.UID) error { return f.releaseEr
 
 func withCSI(pod *v1.Pod, _ *v1.PersistentVolumeClaim, pv *v1.PersistentVolume) {
 	pv.Spec.PersistentVolumeSource = v1.PersistentVolumeSource{CSI: &v1.CSIPersistentVolumeSource{Driver: "d"}}
-	pod.Spec.Volumes = append(pod.Spec.Volumes, v1.Volume{Name: "inline", VolumeSource: v1.VolumeSource{CSI: &v1.CSIVolumeSource{ReadOnly: new(true)}}})
+	pod.Spec.Volumes = append(pod.Spec.Volumes, v1.Volume{Name: "inline", CSI: &v1.CSIVolumeSource{ReadOnly: new(true)}})
 	pod.Spec.Containers[0].VolumeMounts = append(pod.Spec.Containers[0].VolumeMounts, v1.VolumeMount{Name: "inline", MountPath: "/inline"})
 }
 

@@ -46,7 +46,7 @@ func repeatingPod(uid string, volumes, sources int, source func(path string) v1.
 	}
 	for i := range volumes {
 		name, c := fmt.Sprint("v", i), &pod.Spec.Containers[0]
-		pod.Spec.Volumes = append(pod.Spec.Volumes, v1.Volume{Name: name, VolumeSource: v1.VolumeSource{Projected: projected}})
+		pod.Spec.Volumes = append(pod.Spec.Volumes, v1.Volume{Name: name, Projected: projected})
 		c.VolumeMounts = append(c.VolumeMounts, v1.VolumeMount{Name: name, MountPath: "/" + name})
 	}
 	return pod
@@ -55,7 +55,7 @@ func repeatingPod(uid string, volumes, sources int, source func(path string) v1.
 func configMapAt(name string) func(string) v1.VolumeProjection {
 	return func(path string) v1.VolumeProjection {
 		return v1.VolumeProjection{ConfigMap: &v1.ConfigMapProjection{
-			LocalObjectReference: v1.LocalObjectReference{Name: name}, Items: []v1.KeyToPath{{Key: "k", Path: path}},
+			Name: name, Items: []v1.KeyToPath{{Key: "k", Path: path}},
 		}}
 	}
 }
@@ -69,7 +69,7 @@ func TestOversizedVolumesFailBeforeTheyAreCopied(t *testing.T) {
 		"configMap": {repeatingPod("u", 1, 200, configMapAt("large")), volumeLimit},
 		"secret": {repeatingPod("u", 1, 200, func(path string) v1.VolumeProjection {
 			return v1.VolumeProjection{Secret: &v1.SecretProjection{
-				LocalObjectReference: v1.LocalObjectReference{Name: "large"}, Items: []v1.KeyToPath{{Key: "k", Path: path}},
+				Name: "large", Items: []v1.KeyToPath{{Key: "k", Path: path}},
 			}}
 		}), volumeLimit},
 		"downwardAPI": {repeatingPod("u", 1, 200, func(path string) v1.VolumeProjection {
@@ -115,7 +115,7 @@ func TestOversizedMountsFail(t *testing.T) {
 		"subPathExpr expands to more than 4096 bytes": {Name: "image", SubPathExpr: "$(A)$(A)"},
 		"volumeMounts[25]: ":                          {Name: "image"},
 	} {
-		pod := &v1.Pod{Spec: v1.PodSpec{Volumes: []v1.Volume{{Name: "image", VolumeSource: v1.VolumeSource{Image: &v1.ImageVolumeSource{}}}}}}
+		pod := &v1.Pod{Spec: v1.PodSpec{Volumes: []v1.Volume{{Name: "image", Image: &v1.ImageVolumeSource{}}}}}
 		pod.Annotations = annotations
 		_, err := newManager(&fakeDirs{}, nil).Mounts(t.Context(), MountInput{
 			Pod:       pod,

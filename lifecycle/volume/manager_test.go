@@ -14,7 +14,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/record"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
@@ -110,16 +109,16 @@ func (f *fakeDirs) RemovePod(_ context.Context, uid types.UID, removeLogs bool) 
 }
 
 func emptyDir(name string) v1.Volume {
-	return v1.Volume{Name: name, VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}}}
+	return v1.Volume{Name: name, EmptyDir: &v1.EmptyDirVolumeSource{}}
 }
 
 func hostPath(name, path string, pathType *v1.HostPathType) v1.Volume {
-	return v1.Volume{Name: name, VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: path, Type: pathType}}}
+	return v1.Volume{Name: name, HostPath: &v1.HostPathVolumeSource{Path: path, Type: pathType}}
 }
 
 func testPod() *v1.Pod {
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "p", UID: "u"},
+		Namespace: "ns", Name: "p", UID: "u",
 		Spec: v1.PodSpec{
 			Volumes: []v1.Volume{
 				emptyDir("cache"), hostPath("etc", "/etc/app", nil), hostPath("sock", "/run/x.sock", ptr.To(v1.HostPathSocket)),
@@ -167,9 +166,8 @@ func TestPrepareHandlesAddedEphemeralContainer(t *testing.T) {
 		t.Fatal(err)
 	}
 	dirs.calls = nil
-	pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{
-		Name: "debug", VolumeMounts: []v1.VolumeMount{{Name: "unused", MountPath: "/u"}},
-	}}}
+	pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{
+		Name: "debug", VolumeMounts: []v1.VolumeMount{{Name: "unused", MountPath: "/u"}}}}
 	for range 2 {
 		if err := m.Prepare(t.Context(), pod, false); err != nil {
 			t.Fatal(err)
@@ -223,7 +221,7 @@ func TestPrepareLostConnectionIsNotAVolumeError(t *testing.T) {
 
 func TestPrepareRejectsUnsupportedVolumes(t *testing.T) {
 	pod := testPod()
-	pod.Spec.Volumes[0] = v1.Volume{Name: "cache", VolumeSource: v1.VolumeSource{ISCSI: &v1.ISCSIVolumeSource{}}}
+	pod.Spec.Volumes[0] = v1.Volume{Name: "cache", ISCSI: &v1.ISCSIVolumeSource{}}
 	if err := newManager(&fakeDirs{}, nil).Prepare(t.Context(), pod, false); !errdefs.IsNotImplemented(err) {
 		t.Errorf("got %v, want NotImplemented", err)
 	}

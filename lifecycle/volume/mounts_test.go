@@ -18,7 +18,7 @@ import (
 func TestImagesAreMountedByTheRuntime(t *testing.T) {
 	pod := testPod()
 	pod.Annotations = map[string]string{"a": "b"}
-	pod.Spec.Volumes = append(pod.Spec.Volumes, v1.Volume{Name: "tools", VolumeSource: v1.VolumeSource{Image: &v1.ImageVolumeSource{Reference: "example.com/tools:1"}}})
+	pod.Spec.Volumes = append(pod.Spec.Volumes, v1.Volume{Name: "tools", Image: &v1.ImageVolumeSource{Reference: "example.com/tools:1"}})
 	c := &pod.Spec.Containers[0]
 	c.TerminationMessagePath, c.VolumeMounts = "", []v1.VolumeMount{{Name: "tools", MountPath: "/tools", SubPath: "bin"}}
 	dirs := &fakeDirs{}

@@ -12,7 +12,6 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/record"
 
@@ -37,8 +36,8 @@ func (storageServices) Services(_ context.Context, namespace string) ([]*v1.Serv
 		return nil, errdefs.ErrNotFound
 	}
 	return []*v1.Service{
-		{ObjectMeta: metav1.ObjectMeta{Name: "headless"}, Spec: v1.ServiceSpec{ClusterIP: v1.ClusterIPNone}},
-		{ObjectMeta: metav1.ObjectMeta{Name: "nfs"}, Spec: v1.ServiceSpec{ClusterIP: "10.96.0.7"}},
+		{Name: "headless", Spec: v1.ServiceSpec{ClusterIP: v1.ClusterIPNone}},
+		{Name: "nfs", Spec: v1.ServiceSpec{ClusterIP: "10.96.0.7"}},
 	}, nil
 }
 

@@ -15,7 +15,6 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
@@ -76,8 +75,8 @@ func someObjects() *fakeObjects {
 // podWith is a pod whose only container mounts the volumes.
 func podWith(volumes ...v1.Volume) *v1.Pod {
 	pod := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "p", UID: "u", Labels: map[string]string{"b": "2", "a": "1"}},
-		Spec:       v1.PodSpec{Volumes: volumes, Containers: []v1.Container{{Name: "web"}}},
+		Namespace: "ns", Name: "p", UID: "u", Labels: map[string]string{"b": "2", "a": "1"},
+		Spec: v1.PodSpec{Volumes: volumes, Containers: []v1.Container{{Name: "web"}}},
 	}
 	for i, v := range volumes {
 		pod.Spec.Containers[0].VolumeMounts = append(pod.Spec.Containers[0].VolumeMounts,
@@ -109,7 +108,7 @@ func TestFileSetsMatchAPIObjects(t *testing.T) {
 	yes := ptr.To(true)
 	configMap := func(name string, optional *bool, items ...v1.KeyToPath) v1.Volume {
 		return source(v1.VolumeSource{ConfigMap: &v1.ConfigMapVolumeSource{
-			LocalObjectReference: v1.LocalObjectReference{Name: name}, Items: items, Optional: optional}})
+			Name: name, Items: items, Optional: optional}})
 	}
 	secret := func(name string, optional *bool, items ...v1.KeyToPath) v1.Volume {
 		return source(v1.VolumeSource{Secret: &v1.SecretVolumeSource{
@@ -149,9 +148,9 @@ func TestFileSetsMatchAPIObjects(t *testing.T) {
 			volume: projected(
 				v1.VolumeProjection{ServiceAccountToken: &v1.ServiceAccountTokenProjection{Path: "token", Audience: "a", ExpirationSeconds: ptr.To[int64](3607)}},
 				v1.VolumeProjection{ConfigMap: &v1.ConfigMapProjection{
-					LocalObjectReference: v1.LocalObjectReference{Name: "cm"}, Items: []v1.KeyToPath{{Key: "text", Path: "ca.crt"}}}},
+					Name: "cm", Items: []v1.KeyToPath{{Key: "text", Path: "ca.crt"}}}},
 				v1.VolumeProjection{Secret: &v1.SecretProjection{
-					LocalObjectReference: v1.LocalObjectReference{Name: "sec"}, Items: []v1.KeyToPath{{Key: "user", Path: "user"}}}},
+					Name: "sec", Items: []v1.KeyToPath{{Key: "user", Path: "user"}}}},
 				v1.VolumeProjection{DownwardAPI: &v1.DownwardAPIProjection{Items: []v1.DownwardAPIVolumeFile{
 					{Path: "namespace", FieldRef: &v1.ObjectFieldSelector{FieldPath: "metadata.namespace"}}}}},
 			),
@@ -164,8 +163,8 @@ func TestFileSetsMatchAPIObjects(t *testing.T) {
 			want: `projected group=-1 bundle="key v 0;chain of x/y"/444 chain="chain of x/z"/600/8 key="key v 1;"/600/8`},
 		"all errors of a projected volume": {
 			volume: projected(
-				v1.VolumeProjection{ConfigMap: &v1.ConfigMapProjection{LocalObjectReference: v1.LocalObjectReference{Name: "x"}}},
-				v1.VolumeProjection{Secret: &v1.SecretProjection{LocalObjectReference: v1.LocalObjectReference{Name: "y"}}},
+				v1.VolumeProjection{ConfigMap: &v1.ConfigMapProjection{Name: "x"}},
+				v1.VolumeProjection{Secret: &v1.SecretProjection{Name: "y"}},
 			),
 			err: `[configmap "x" not found, secret "y" not found]`},
 	} {
@@ -203,7 +202,7 @@ func TestOwnersFollowThePodsIdentity(t *testing.T) {
 		}, "group=-1 t=/600/7"},
 		"one user and an ephemeral container": {func(p *v1.Pod) {
 			p.Spec.Containers[0].SecurityContext = &v1.SecurityContext{RunAsUser: ptr.To[int64](7)}
-			p.Spec.EphemeralContainers = []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "e"}}}
+			p.Spec.EphemeralContainers = []v1.EphemeralContainer{{Name: "e"}}
 		}, "group=-1 t=/600/7"},
 		"two users": {func(p *v1.Pod) {
 			p.Spec.SecurityContext = &v1.PodSecurityContext{RunAsUser: ptr.To[int64](7)}
@@ -281,8 +280,8 @@ func TestEmptyDirHasItsGroupAndMode(t *testing.T) {
 func TestRefreshWritesOnlyChanges(t *testing.T) {
 	dirs, objects := &fakeDirs{}, someObjects()
 	m := newManager(dirs, objects)
-	secret := v1.Volume{Name: "s", VolumeSource: v1.VolumeSource{Secret: &v1.SecretVolumeSource{SecretName: "sec"}}}
-	pod := podWith(source(v1.VolumeSource{ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "cm"}}}), secret)
+	secret := v1.Volume{Name: "s", Secret: &v1.SecretVolumeSource{SecretName: "sec"}}
+	pod := podWith(source(v1.VolumeSource{ConfigMap: &v1.ConfigMapVolumeSource{Name: "cm"}}), secret)
 	if err := m.Prepare(t.Context(), pod, false); err != nil {
 		t.Fatal(err)
 	}
@@ -357,7 +356,7 @@ func TestRefreshKeepsContentOnUpdateFailure(t *testing.T) {
 func TestContainersRestartWhenVolumeRecreationFails(t *testing.T) {
 	for name, change := range map[string]func(*Manager, *v1.Pod) (next *Manager, recreate bool){
 		"a debugger joins": func(m *Manager, pod *v1.Pod) (*Manager, bool) {
-			pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "dbg"}}}
+			pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{Name: "dbg"}}
 			return m, false
 		},
 		"another sandbox":        func(m *Manager, _ *v1.Pod) (*Manager, bool) { return m, true },

@@ -17,7 +17,7 @@ func TestPodVolumesGetSELinuxLabel(t *testing.T) {
 	c := pod.Spec.Containers[0].DeepCopy()
 	c.VolumeMounts = append(c.VolumeMounts, v1.VolumeMount{Name: "cache", MountPath: "/again"}, v1.VolumeMount{Name: "parts", MountPath: "/one", SubPath: "1"},
 		v1.VolumeMount{Name: "parts", MountPath: "/two", SubPathExpr: "2"}, v1.VolumeMount{Name: "parts", MountPath: "/all"})
-	pod.Spec.Volumes = append(pod.Spec.Volumes, v1.Volume{Name: "parts", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}}})
+	pod.Spec.Volumes = append(pod.Spec.Volumes, v1.Volume{Name: "parts", EmptyDir: &v1.EmptyDirVolumeSource{}})
 	pod.Spec.Containers[0] = *c
 	if err := m.Prepare(t.Context(), pod, false); err != nil {
 		t.Fatal(err)

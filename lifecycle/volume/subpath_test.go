@@ -44,7 +44,7 @@ func TestMountsRequestSubPathsFromHost(t *testing.T) {
 	dirs := &fakeDirs{}
 	m := newManager(dirs, someObjects())
 	pod := podWith(emptyDir("e"), hostPath("h", "/data", nil),
-		source(v1.VolumeSource{ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "cm"}}}))
+		source(v1.VolumeSource{ConfigMap: &v1.ConfigMapVolumeSource{Name: "cm"}}))
 	c := &pod.Spec.Containers[0]
 	for i, part := range []string{"a", "b/c", "text"} {
 		c.VolumeMounts[i].SubPath = part

@@ -45,8 +45,8 @@ func certificate(text string) string {
 
 func bundle(name, signer, content string) *certificatesv1.ClusterTrustBundle {
 	return &certificatesv1.ClusterTrustBundle{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"live": "yes"}},
-		Spec:       certificatesv1.ClusterTrustBundleSpec{SignerName: signer, TrustBundle: content},
+		Name: name, Labels: map[string]string{"live": "yes"},
+		Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: signer, TrustBundle: content},
 	}
 }
 

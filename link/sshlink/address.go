@@ -29,11 +29,11 @@ func ParseAddress(text string) (Address, error) {
 	invalid := func(why string) (Address, error) {
 		return Address{}, fmt.Errorf("%q: %s: %w", text, why, errdefs.ErrInvalidArgument)
 	}
-	at := strings.LastIndexByte(text, '@')
-	if at < 0 {
+	before, after, ok := strings.CutLast(text, "@")
+	if !ok {
 		return invalid("use user@host or user@host:port")
 	}
-	a := Address{User: text[:at], Port: defaultPort}
+	a := Address{User: before, Port: defaultPort}
 	switch {
 	case strings.ContainsRune(a.User, ':'):
 		// The text may contain a password, so the error does not quote it.
@@ -41,7 +41,7 @@ func ParseAddress(text string) (Address, error) {
 	case !isUser(a.User):
 		return invalid("invalid user name: use user@host or user@host:port")
 	}
-	a.Host = text[at+1:]
+	a.Host = after
 	if literal := strings.TrimSuffix(strings.TrimPrefix(a.Host, "["), "]"); len(a.Host) == len(literal)+2 {
 		a.Host = literal
 	} else if strings.ContainsRune(a.Host, ':') {

@@ -48,7 +48,7 @@ func (n *node) name() string { return n.Name() }
 // pod is bound to the node, so that the scheduler is not measured. It gets the default service account volume.
 func (n *node) pod(name string) *v1.Pod {
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{nodeLabel: n.Name()}},
+		Name: name, Labels: map[string]string{nodeLabel: n.Name()},
 		Spec: v1.PodSpec{
 			NodeName: n.Name(), TerminationGracePeriodSeconds: ptr.To[int64](graceSeconds),
 			EnableServiceLinks: ptr.To(false),

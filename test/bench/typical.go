@@ -45,11 +45,11 @@ func shellContainer(name, script string) v1.Container {
 }
 
 func makeTypical(spec *v1.PodSpec) {
-	config := &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: configName}}
-	spec.Volumes = []v1.Volume{{Name: configName, VolumeSource: v1.VolumeSource{ConfigMap: config}}}
+	config := &v1.ConfigMapVolumeSource{Name: configName}
+	spec.Volumes = []v1.Volume{{Name: configName, ConfigMap: config}}
 	server := shellContainer("server", fmt.Sprintf(`trap "exit 0" TERM; httpd -f -p %d -h /config & wait`, serverPort))
 	server.VolumeMounts = []v1.VolumeMount{{Name: configName, MountPath: "/config"}}
-	server.ReadinessProbe = &v1.Probe{ProbeHandler: v1.ProbeHandler{HTTPGet: &v1.HTTPGetAction{Path: "/healthz", Port: intstr.FromInt32(serverPort)}}}
+	server.ReadinessProbe = &v1.Probe{HTTPGet: &v1.HTTPGetAction{Path: "/healthz", Port: intstr.FromInt32(serverPort)}}
 	spec.InitContainers = []v1.Container{shellContainer("setup", "true")}
 	spec.Containers = slices.Insert(spec.Containers, 0, server)
 }
@@ -94,7 +94,7 @@ func (o *options) measureWorkloads(ctx context.Context, cluster *testbed.Cluster
 	if rig.kubelet == nil || o.workloads == 0 {
 		return nil
 	}
-	config := &v1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: configName}, Data: map[string]string{"healthz": "ok"}}
+	config := &v1.ConfigMap{Name: configName, Data: map[string]string{"healthz": "ok"}}
 	if _, err := cluster.Client().CoreV1().ConfigMaps(namespace).Create(ctx, config, metav1.CreateOptions{}); err != nil {
 		return err
 	}

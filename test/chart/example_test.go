@@ -50,9 +50,9 @@ func TestShopExampleKeepsText(t *testing.T) {
 			byKind[object.GetKind()] = object.Object
 		}
 		for path, want := range map[string]string{
-			"ConfigMap.data.a":               text,
-			"Secret.data.a":                  base64.StdEncoding.EncodeToString([]byte(text)),
-			"DaemonSet.metadata.labels.wave": text,
+			"ConfigMap.data.a":                                   text,
+			"Secret.data.a":                                      base64.StdEncoding.EncodeToString([]byte(text)),
+			"DaemonSet.metadata.labels.wave":                     text,
 			"DaemonSet.spec.template.spec.nodeSelector.location": site,
 		} {
 			if got, _, err := unstructured.NestedString(byKind, strings.Split(path, ".")...); got != want {

@@ -9,7 +9,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
@@ -42,7 +41,7 @@ func TestPodsAvoidVirtualNodesUnderAnyAffinity(t *testing.T) {
 				{map[string]string{"zone": "a", "rack": "1", "tombolo.dev/virtual-node": "true"}, false},
 				{map[string]string{"zone": "a", "rack": "1", "type": "virtual-kubelet"}, false},
 			} {
-				node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Labels: tc.labels}}
+				node := &v1.Node{Labels: tc.labels}
 				if got, err := nodeaffinity.NewLazyErrorNodeSelector(required).Match(node); err != nil || got != tc.want {
 					t.Errorf("%s: the %s pod matches a Node with %v: %v, %v", name, workload, tc.labels, got, err)
 				}
@@ -63,7 +62,7 @@ func TestHelmTestOfAPoolAvoidsOnlyBlockedNodes(t *testing.T) {
 		t.Errorf("the pod has the tolerations %v, want one for all taints", pod.Spec.Tolerations)
 	}
 	for label, want := range map[string]bool{"other": true, nodelabel.PodsCannotStart: false} {
-		node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"tombolo.dev/pool": "burst", label: "true"}}}
+		node := &v1.Node{Labels: map[string]string{"tombolo.dev/pool": "burst", label: "true"}}
 		if got, err := nodeaffinity.GetRequiredNodeAffinity(pod).Match(node); err != nil || got != want {
 			t.Errorf("the pod matches a Node with the label %s: %t, %v", label, got, err)
 		}

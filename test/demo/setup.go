@@ -26,11 +26,11 @@ func (d *demo) path() string { return d.cluster.Bin() + ":" + filepath.Dir(d.bin
 func (d *demo) setup() show.Setup {
 	endpoint := netip.AddrPortFrom(d.worker.Address(), linkPort).String()
 	return show.Setup{
-		Shell: show.Shell{Command: d.cluster.Command, Env: []string{
+		Command: d.cluster.Command, Env: []string{
 			"KUBECONFIG=" + d.cluster.Kubeconfig(),
 			"PATH=" + d.path() + ":" + os.Getenv("PATH"),
 			"HOME=" + filepath.Join(d.cluster.StateDir(), "home"),
-		}},
+		},
 		Machine: machine{Host: d.host, binary: d.binary, endpoint: endpoint},
 		Install: "helm install tombolo charts/tombolo --namespace tombolo --create-namespace --wait --hide-notes \\\n" +
 			"    --values test/demo/values.yaml --set 'pools[0].endpoint=" + endpoint + "'",

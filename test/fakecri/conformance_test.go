@@ -14,7 +14,6 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
@@ -81,9 +80,8 @@ type testPod struct {
 func newTestPod(t *testing.T, c *cri.Client, logs string) *testPod {
 	t.Helper()
 	uid := types.UID(strings.ToLower(strings.NewReplacer("/", "-", "_", "-").Replace(t.Name())))
-	g := &testPod{t: t, c: c, logs: logs, pod: &v1.Pod{ObjectMeta: metav1.ObjectMeta{
-		UID: uid, Name: "p", Namespace: "default", Annotations: map[string]string{"motto": "Grüße 🏝️"},
-	}}}
+	g := &testPod{t: t, c: c, logs: logs, pod: &v1.Pod{
+		UID: uid, Name: "p", Namespace: "default", Annotations: map[string]string{"motto": "Grüße 🏝️"}}}
 	for _, name := range []string{ignoresTERM, graceful, failing, broken} {
 		g.pod.Spec.Containers = append(g.pod.Spec.Containers, v1.Container{Name: name, Image: images.Busybox})
 	}

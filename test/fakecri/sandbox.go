@@ -96,7 +96,7 @@ func (s runtimeServer) RunPodSandbox(
 		box.ip = fmt.Sprintf("10.88.%d.%d", r.serial/250, r.serial%250+2)
 	}
 	r.sandboxes[box.id] = box
-	r.events.emit(Event{Kind: SandboxCreated, Selector: Selector{UID: box.uid(), ID: box.id}})
+	r.events.emit(Event{Kind: SandboxCreated, UID: box.uid(), ID: box.id})
 	r.wake()
 	return &runtimeapi.RunPodSandboxResponse{PodSandboxId: box.id}, nil
 }

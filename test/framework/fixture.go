@@ -51,7 +51,7 @@ func NewFixture(t *testing.T, node *Node) *Fixture {
 	t.Helper()
 	client := node.Env.Cluster.Client()
 	ns, err := client.CoreV1().Namespaces().Create(t.Context(),
-		&v1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "e2e-"}}, metav1.CreateOptions{})
+		&v1.Namespace{GenerateName: "e2e-"}, metav1.CreateOptions{})
 	Must(t, err)
 	f := &Fixture{T: t, Node: node, Namespace: ns.Name, MarkDir: filepath.Join(node.MarksRoot(), ns.Name)}
 	Must(t, os.Mkdir(f.MarkDir, 0o755))

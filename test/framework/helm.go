@@ -75,10 +75,9 @@ func NewNodeRelease(t *testing.T, from, to *Node) *HelmRelease {
 func NewHelmRelease(t *testing.T, from *Node, name, values string) *HelmRelease {
 	t.Helper()
 	env := from.Env
-	r := &HelmRelease{T: t, Env: env, Release: chart.Release{Chart: ChartPath(), Name: "release-" + name, Namespace: "space-" + name}}
-	_, err := env.Cluster.Client().CoreV1().Namespaces().Create(t.Context(), &v1.Namespace{ObjectMeta: metav1.ObjectMeta{
-		Name: r.Namespace, Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"},
-	}}, metav1.CreateOptions{})
+	r := &HelmRelease{T: t, Env: env, Chart: ChartPath(), Name: "release-" + name, Namespace: "space-" + name}
+	_, err := env.Cluster.Client().CoreV1().Namespaces().Create(t.Context(), &v1.Namespace{
+		Name: r.Namespace, Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"}}, metav1.CreateOptions{})
 	Must(t, err)
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -118,9 +117,9 @@ func LinkValues(t *testing.T, node *Node) (secret []string, values string) {
 			link = "reverse://" + node.NodeName
 		}
 		return []string{
-				"--from-file=ca.crt=" + node.LinkFile("ca.crt"), "--from-file=tls.crt=" + node.LinkFile("node-"+node.NodeName+".crt"),
-				"--from-file=tls.key=" + node.LinkFile("node-"+node.NodeName+".key"),
-			}, fmt.Sprintf(`    link: %s
+			"--from-file=ca.crt=" + node.LinkFile("ca.crt"), "--from-file=tls.crt=" + node.LinkFile("node-"+node.NodeName+".crt"),
+			"--from-file=tls.key=" + node.LinkFile("node-"+node.NodeName+".key"),
+		}, fmt.Sprintf(`    link: %s
     tls: {existingSecret: %s}
 `, link, LinkSecret)
 	}

@@ -97,7 +97,7 @@ func applyAccount(ctx context.Context, node *Node) error {
 	if err != nil {
 		return err
 	}
-	_, err = node.Env.Cluster.Client().CoreV1().Namespaces().Create(ctx, &v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: node.AccountNamespace}}, metav1.CreateOptions{})
+	_, err = node.Env.Cluster.Client().CoreV1().Namespaces().Create(ctx, &v1.Namespace{Name: node.AccountNamespace}, metav1.CreateOptions{})
 	if err != nil {
 		return err
 	}

@@ -51,7 +51,7 @@ func (e *Environment) NewNode(t *testing.T) *Node { return e.NewNamedNode(Unique
 
 // NewNamedNode is NewNode with a given name. In the shared cluster, the name must derive from UniqueName.
 func (e *Environment) NewNamedNode(name string) *Node {
-	return &Node{Env: e, Tombolo: nodes.Tombolo{Setup: &e.Setup, NodeName: name}}
+	return &Node{Env: e, Setup: &e.Setup, NodeName: name}
 }
 
 // AttachNode gives a test access to a node that something else has started, such as a kubelet or a pool's pod.

@@ -34,7 +34,7 @@ func ExitsOnRequest(name string, code int) string {
 // CreateOfflineSecret creates the Secret "credentials" with the key "a".
 func CreateOfflineSecret(f *Fixture) {
 	f.Helper()
-	secret := &v1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "credentials"}, StringData: map[string]string{"a": OfflineSecret}}
+	secret := &v1.Secret{Name: "credentials", StringData: map[string]string{"a": OfflineSecret}}
 	_, err := f.Client().CoreV1().Secrets(f.Namespace).Create(f.Context(), secret, metav1.CreateOptions{})
 	Must(f.T, err)
 }

@@ -6,7 +6,6 @@ package framework
 import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/test/images"
@@ -34,15 +33,14 @@ func TolerateAllTaints(p *v1.Pod) {
 func (f *Fixture) NewPod(name, script string, edit ...func(*v1.Pod)) *v1.Pod {
 	no, grace := false, int64(1)
 	pod := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: f.Namespace, Name: name},
+		Namespace: f.Namespace, Name: name,
 		Spec: v1.PodSpec{
 			NodeSelector:                  map[string]string{v1.LabelHostname: f.NodeName},
 			AutomountServiceAccountToken:  &no,
 			TerminationGracePeriodSeconds: &grace,
 			Containers:                    []v1.Container{ShellContainer("main", script)},
-			Volumes: []v1.Volume{{Name: "marks", VolumeSource: v1.VolumeSource{
-				HostPath: &v1.HostPathVolumeSource{Path: f.MarkDir},
-			}}},
+			Volumes: []v1.Volume{{Name: "marks",
+				HostPath: &v1.HostPathVolumeSource{Path: f.MarkDir}}},
 		},
 	}
 	for _, e := range edit {

@@ -101,7 +101,7 @@ func RequireStaticPodUnchanged(f *Fixture, s StaticPod, version string) {
 // AwaitNoMirror waits until a static pod is removed from both the host and the API.
 func AwaitNoMirror(f *Fixture, s StaticPod) {
 	f.Helper()
-	f.AwaitPodCollected(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: s.name, UID: s.UID}})
+	f.AwaitPodCollected(&v1.Pod{Name: s.name, UID: s.UID})
 	poll.Eventually(f.T, Timeout, "the mirror pod of "+s.name+" is gone", func() error {
 		_, err := f.Client().CoreV1().Pods(f.Namespace).Get(f.Context(), s.Mirror.Name, metav1.GetOptions{})
 		if apierrors.IsNotFound(err) {

@@ -21,7 +21,7 @@ func CreatePVAndPVC(f *Fixture, name string, source v1.PersistentVolumeSource, m
 	class, size := f.Namespace, v1.ResourceList{v1.ResourceStorage: resource.MustParse("1Gi")}
 	modes := []v1.PersistentVolumeAccessMode{v1.ReadWriteOnce}
 	pv := &v1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: f.Namespace + "-" + name},
+		Name: f.Namespace + "-" + name,
 		Spec: v1.PersistentVolumeSpec{
 			Capacity: size, AccessModes: modes, StorageClassName: class, VolumeMode: &mode, PersistentVolumeSource: source,
 			PersistentVolumeReclaimPolicy: v1.PersistentVolumeReclaimRetain,
@@ -41,7 +41,7 @@ func CreatePVAndPVC(f *Fixture, name string, source v1.PersistentVolumeSource, m
 		_ = f.Client().CoreV1().PersistentVolumes().Delete(context.WithoutCancel(f.Context()), pv.Name, metav1.DeleteOptions{})
 	})
 	_, err = f.Client().CoreV1().PersistentVolumeClaims(f.Namespace).Create(f.Context(), &v1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1.PersistentVolumeClaimSpec{
+		Name: name, Spec: v1.PersistentVolumeClaimSpec{
 			AccessModes: pv.Spec.AccessModes, StorageClassName: &class, VolumeMode: &mode, VolumeName: pv.Name,
 			Resources: v1.VolumeResourceRequirements{Requests: size},
 		}}, metav1.CreateOptions{})
@@ -72,7 +72,7 @@ const EscapeScript = `if [ -e /loot/gold ]; then echo "$HOSTNAME" >> /marks/brea
 func TokenVolume(secret string) v1.VolumeSource {
 	return v1.VolumeSource{Projected: &v1.ProjectedVolumeSource{Sources: []v1.VolumeProjection{
 		{ServiceAccountToken: &v1.ServiceAccountTokenProjection{Path: "token", ExpirationSeconds: ptr.To[int64](600)}},
-		{Secret: &v1.SecretProjection{LocalObjectReference: v1.LocalObjectReference{Name: secret}}},
+		{Secret: &v1.SecretProjection{Name: secret}},
 	}}}
 }
 
@@ -80,10 +80,10 @@ func TokenVolume(secret string) v1.VolumeSource {
 func (f *Fixture) CreateConfigMapAndSecret(name, content string) {
 	f.Helper()
 	_, err := f.Client().CoreV1().ConfigMaps(f.Namespace).Create(f.Context(), &v1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string]string{"a": content, "b": content}}, metav1.CreateOptions{})
+		Name: name, Data: map[string]string{"a": content, "b": content}}, metav1.CreateOptions{})
 	Must(f.T, err)
 	_, err = f.Client().CoreV1().Secrets(f.Namespace).Create(f.Context(), &v1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: name}, StringData: map[string]string{"a": content, "b": content}}, metav1.CreateOptions{})
+		Name: name, StringData: map[string]string{"a": content, "b": content}}, metav1.CreateOptions{})
 	Must(f.T, err)
 }
 

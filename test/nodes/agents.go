@@ -21,7 +21,7 @@ const AgentLabel = "k8s-app"
 func AgentStandIn(namespace, name string, edits ...func(*v1.PodTemplateSpec)) *appsv1.DaemonSet {
 	labels := map[string]string{AgentLabel: name}
 	template := v1.PodTemplateSpec{
-		ObjectMeta: metav1.ObjectMeta{Labels: labels},
+		Labels: labels,
 		Spec: v1.PodSpec{
 			HostNetwork:                   true,
 			PriorityClassName:             "system-node-critical",
@@ -38,8 +38,8 @@ func AgentStandIn(namespace, name string, edits ...func(*v1.PodTemplateSpec)) *a
 		edit(&template)
 	}
 	return &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
-		Spec:       appsv1.DaemonSetSpec{Selector: &metav1.LabelSelector{MatchLabels: labels}, Template: template},
+		Namespace: namespace, Name: name,
+		Spec: appsv1.DaemonSetSpec{Selector: &metav1.LabelSelector{MatchLabels: labels}, Template: template},
 	}
 }
 

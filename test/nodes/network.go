@@ -168,7 +168,7 @@ func authorize(ctx context.Context, cluster *testbed.Cluster, user string, rules
 // createDNSService creates the Service kube-dns with a single endpoint.
 func createDNSService(ctx context.Context, cluster *testbed.Cluster, endpoint *testbed.Host) error {
 	service := &v1.Service{
-		ObjectMeta: metav1.ObjectMeta{Name: dnsService, Labels: map[string]string{"k8s-app": dnsService}},
+		Name: dnsService, Labels: map[string]string{"k8s-app": dnsService},
 		Spec: v1.ServiceSpec{ClusterIP: ClusterDNS(cluster).String(), Ports: []v1.ServicePort{
 			{Name: "dns", Port: 53, Protocol: v1.ProtocolUDP}, {Name: "dns-tcp", Port: 53, Protocol: v1.ProtocolTCP},
 		}},
@@ -178,7 +178,7 @@ func createDNSService(ctx context.Context, cluster *testbed.Cluster, endpoint *t
 		addressType = discoveryv1.AddressTypeIPv6
 	}
 	slice := &discoveryv1.EndpointSlice{
-		ObjectMeta:  metav1.ObjectMeta{Name: dnsService, Labels: map[string]string{discoveryv1.LabelServiceName: dnsService}},
+		Name: dnsService, Labels: map[string]string{discoveryv1.LabelServiceName: dnsService},
 		AddressType: addressType,
 		Endpoints: []discoveryv1.Endpoint{{
 			Addresses:  []string{address.String()},

@@ -177,7 +177,7 @@ func startRemote(ctx context.Context, cluster *testbed.Cluster, host *testbed.Ho
 
 // startGateway runs tombolo gateway on the worker, and routes the control plane's traffic to the pool through it.
 func startGateway(ctx context.Context, cluster *testbed.Cluster, worker *testbed.Host, binary string, pool netip.Prefix) error {
-	account := &v1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: gatewayName}}
+	account := &v1.ServiceAccount{Name: gatewayName}
 	_, err := cluster.Client().CoreV1().ServiceAccounts(metav1.NamespaceSystem).Create(ctx, account, metav1.CreateOptions{})
 	if err := errors.Join(err, cluster.AddRoute(ctx, pool, worker), authorize(ctx, cluster, gatewayName,
 		readRule(v1.GroupName, "nodes", "pods"), readRule(coordinationv1.GroupName, "leases"),

@@ -83,7 +83,7 @@ func Deploy(ctx context.Context, cluster *testbed.Cluster, worker *testbed.Host,
 	for i, path := range []string{command[0], dir(cluster), "/lib", "/lib64"} { // the binary is dynamically linked
 		if _, err := os.Stat(path); err == nil {
 			volume := "v" + strconv.Itoa(i)
-			pod.Spec.Volumes = append(pod.Spec.Volumes, v1.Volume{Name: volume, VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: path}}})
+			pod.Spec.Volumes = append(pod.Spec.Volumes, v1.Volume{Name: volume, HostPath: &v1.HostPathVolumeSource{Path: path}})
 			container := &pod.Spec.Containers[0]
 			container.VolumeMounts = append(container.VolumeMounts, v1.VolumeMount{Name: volume, MountPath: path, ReadOnly: path != dir(cluster)})
 		}

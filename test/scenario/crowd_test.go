@@ -89,7 +89,7 @@ func exitReportDelays(t *testing.T, pods int, hanging bool) (reported []time.Dur
 func probed(uid types.UID) *v1.Pod {
 	pod := plainPod(uid)
 	pod.Spec.Containers[0].LivenessProbe = &v1.Probe{
-		ProbeHandler: v1.ProbeHandler{Exec: &v1.ExecAction{Command: []string{"hang"}}}, TimeoutSeconds: 86400,
+		Exec: &v1.ExecAction{Command: []string{"hang"}}, TimeoutSeconds: 86400,
 	}
 	fillDefaults(pod)
 	return pod

@@ -34,7 +34,7 @@ func hugePod() *v1.Pod {
 	p.Spec.RestartPolicy = v1.RestartPolicyNever
 	for i := range hugeVolumes {
 		p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{
-			Name: fmt.Sprint("v", i), VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}},
+			Name: fmt.Sprint("v", i), EmptyDir: &v1.EmptyDirVolumeSource{},
 		})
 	}
 	for i := range hugeContainers {

@@ -574,7 +574,7 @@ func (e *edge) runAssembly(ctx context.Context, agent *offlinenode.Agent) error 
 		Pods: engine.UnfinishedPods, Objects: objects, Recorder: events,
 		Warn: func(reason, message string) { e.note(fmt.Sprintf("event node Warning %s: %s", reason, message)) },
 		Node: func() *checkpoint.Node {
-			return &checkpoint.Node{Name: identity.Node, Cluster: identity.Cluster, Pods: settings.Pods{ClusterDomain: "cluster.local", MaxPods: 110}}
+			return &checkpoint.Node{Name: identity.Node, Cluster: identity.Cluster, ClusterDomain: "cluster.local", MaxPods: 110}
 		},
 	})
 }

@@ -657,7 +657,7 @@ func TestOfflineReboot(t *testing.T) {
 			e.addPod("env", func(p *v1.Pod) {
 				p.Spec.Containers[0].ImagePullPolicy = v1.PullAlways
 				for _, name := range []string{"settings", "missing"} {
-					ref := &v1.ConfigMapEnvSource{LocalObjectReference: v1.LocalObjectReference{Name: name}, Optional: new(true)}
+					ref := &v1.ConfigMapEnvSource{Name: name, Optional: new(true)}
 					p.Spec.Containers[0].EnvFrom = append(p.Spec.Containers[0].EnvFrom, v1.EnvFromSource{ConfigMapRef: ref})
 				}
 			})

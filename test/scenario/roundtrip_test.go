@@ -172,10 +172,10 @@ func runLinkedWith(t *testing.T, batches newBatches, test func(*testing.T, *link
 		main := &w.pod.Spec.Containers[0]
 		main.Image, main.ImagePullPolicy, main.TerminationMessagePath = "example.com/web:1", v1.PullIfNotPresent, v1.TerminationMessagePathDefault
 		main.VolumeMounts = []v1.VolumeMount{{Name: "kube-api-access", MountPath: "/var/run/secrets/kubernetes.io/serviceaccount"}}
-		w.pod.Spec.Volumes = []v1.Volume{{Name: "kube-api-access", VolumeSource: v1.VolumeSource{Projected: &v1.ProjectedVolumeSource{
+		w.pod.Spec.Volumes = []v1.Volume{{Name: "kube-api-access", Projected: &v1.ProjectedVolumeSource{
 			DefaultMode: new(int32(0o644)),
 			Sources:     []v1.VolumeProjection{{ServiceAccountToken: &v1.ServiceAccountTokenProjection{Path: "token"}}},
-		}}}}
+		}}}
 		w.Runtime.AddImages(main.Image)
 		w.StartNode()
 		defer w.close()

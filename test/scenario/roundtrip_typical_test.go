@@ -20,15 +20,15 @@ import (
 // makeTypical gives the pod a ConfigMap, an init container, a second container and a readiness probe.
 func (w *linked) makeTypical() {
 	spec := &w.pod.Spec
-	spec.Volumes = append(spec.Volumes, v1.Volume{Name: "config", VolumeSource: v1.VolumeSource{ConfigMap: &v1.ConfigMapVolumeSource{
-		LocalObjectReference: v1.LocalObjectReference{Name: "config"}, DefaultMode: new(int32(0o644)),
-	}}})
+	spec.Volumes = append(spec.Volumes, v1.Volume{Name: "config", ConfigMap: &v1.ConfigMapVolumeSource{
+		Name: "config", DefaultMode: new(int32(0o644)),
+	}})
 	main := &spec.Containers[0]
 	main.VolumeMounts = append(main.VolumeMounts, v1.VolumeMount{Name: "config", MountPath: "/config"})
 	setup, second := *main.DeepCopy(), *main.DeepCopy()
 	setup.Name, second.Name = "setup", "second"
 	main.ReadinessProbe = &v1.Probe{
-		ProbeHandler:   v1.ProbeHandler{TCPSocket: &v1.TCPSocketAction{Port: intstr.FromInt32(80)}},
+		TCPSocket:      &v1.TCPSocketAction{Port: intstr.FromInt32(80)},
 		TimeoutSeconds: 1, PeriodSeconds: 10, SuccessThreshold: 1, FailureThreshold: 3,
 	}
 	spec.InitContainers = []v1.Container{setup}

@@ -15,7 +15,6 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/tools/record"
@@ -37,7 +36,7 @@ func TestRunningStaticPodOutlivesARestartWithABrokenManifest(t *testing.T) {
 			o := staticpods.Options{
 				Logger:   slog.New(slog.DiscardHandler),
 				NodeName: identity.Node, Client: fake.NewClientset(), Recorder: record.NewFakeRecorder(1000), Clock: clock.RealClock{},
-				Node:   func() *v1.Node { return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: identity.Node, UID: "n"}} },
+				Node:   func() *v1.Node { return &v1.Node{Name: identity.Node, UID: "n"} },
 				MayRun: func(types.UID) bool { return true }, Phase: func(types.UID) v1.PodPhase { return "" },
 			}
 			set := func(s string) { text.Store(s) }

@@ -73,7 +73,7 @@ func (r *run) installAgent(ctx context.Context, agent *appsv1.DaemonSet) error {
 
 // rollOutBeside waits until the Node of a machine with a broken runc is blocked, and then checks a rollout of the agent.
 func (r *run) rollOutBeside(ctx context.Context, m *machine, agent *appsv1.DaemonSet) error {
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: failingPod}, Spec: agent.Spec.Template.Spec}
+	pod := &v1.Pod{Name: failingPod, Spec: agent.Spec.Template.Spec}
 	pod.Spec.NodeName = m.node
 	err := await(ctx, convergenceLimit, func() error {
 		_, err := r.client.CoreV1().Pods(blockNamespace).Create(ctx, pod, metav1.CreateOptions{})

@@ -9,7 +9,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/test/nodes"
@@ -18,11 +17,11 @@ import (
 // completedRollout has the blocked Node first, and then the workers.
 func completedRollout() rolloutView {
 	v := rolloutView{agent: &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Generation: 2},
+		Generation: 2,
 		Status:     appsv1.DaemonSetStatus{ObservedGeneration: 2, DesiredNumberScheduled: 3, UpdatedNumberScheduled: 3, NumberAvailable: 3},
 	}}
 	for _, name := range []string{edgeNode(0), nodes.Worker, nodes.SecondWorker} {
-		v.nodes = append(v.nodes, v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		v.nodes = append(v.nodes, v1.Node{Name: name})
 	}
 	v.nodes[0].Status.Conditions = []v1.NodeCondition{{Type: diagnostics.PodStartBlocked, Status: v1.ConditionTrue, Message: "runc failed"}}
 	return v

@@ -26,14 +26,14 @@ const (
 func (r *run) createWorkloads(ctx context.Context, namespace string) error {
 	r.namespace = namespace
 	core, options, m := r.client.CoreV1(), metav1.CreateOptions{}, manifests{r.journal}
-	if _, err := core.Namespaces().Create(ctx, &v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}, options); err != nil {
+	if _, err := core.Namespaces().Create(ctx, &v1.Namespace{Name: namespace}, options); err != nil {
 		return err
 	}
 	err := await(ctx, convergenceLimit, func() error {
 		_, err := core.ServiceAccounts(namespace).Get(ctx, "default", metav1.GetOptions{})
 		return err
 	})
-	secret := &v1.Secret{ObjectMeta: metav1.ObjectMeta{Name: secretName}, StringData: map[string]string{"password": r.secret}}
+	secret := &v1.Secret{Name: secretName, StringData: map[string]string{"password": r.secret}}
 	err = errors.Join(err, errorOf(core.Secrets(namespace).Create(ctx, secret, options)))
 	for _, service := range services() {
 		err = errors.Join(err, errorOf(core.Services(namespace).Create(ctx, service, options)))

@@ -59,12 +59,12 @@ func (m manifests) template(app string, args ...string) v1.PodTemplateSpec {
 		return v1.EnvVar{Name: name, ValueFrom: &v1.EnvVarSource{FieldRef: &v1.ObjectFieldSelector{FieldPath: path}}}
 	}
 	return v1.PodTemplateSpec{
-		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{labelApp: app}},
+		Labels: map[string]string{labelApp: app},
 		Spec: v1.PodSpec{
 			NodeSelector:                  map[string]string{poolstore.LabelPool: edgePool},
 			Tolerations:                   []v1.Toleration{{Key: "virtual-kubelet.io/provider", Operator: v1.TolerationOpExists}},
 			TerminationGracePeriodSeconds: ptr.To[int64](gracePeriod),
-			Volumes:                       []v1.Volume{{Name: "journal", VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: string(m.journal)}}}},
+			Volumes:                       []v1.Volume{{Name: "journal", HostPath: &v1.HostPathVolumeSource{Path: string(m.journal)}}},
 			Containers: []v1.Container{{
 				Name: "main", Image: workloadImage, Command: []string{"/workload"}, Args: args,
 				Env: []v1.EnvVar{
@@ -74,7 +74,7 @@ func (m manifests) template(app string, args ...string) v1.PodTemplateSpec {
 				VolumeMounts: []v1.VolumeMount{{Name: "journal", MountPath: "/journal"}},
 				Lifecycle:    &v1.Lifecycle{PreStop: hook("prestop")},
 				ReadinessProbe: &v1.Probe{
-					ProbeHandler:  v1.ProbeHandler{HTTPGet: &v1.HTTPGetAction{Port: intstr.FromInt32(8080)}},
+					HTTPGet:       &v1.HTTPGetAction{Port: intstr.FromInt32(8080)},
 					PeriodSeconds: 5, TimeoutSeconds: 5,
 				},
 			}},
@@ -125,8 +125,8 @@ func (m manifests) deployments() []*appsv1.Deployment {
 		template := m.template(appWeb, "serve")
 		template.Labels["deployment"] = name
 		return &appsv1.Deployment{
-			ObjectMeta: metav1.ObjectMeta{Name: name},
-			Spec:       appsv1.DeploymentSpec{Replicas: &replicas, Selector: &metav1.LabelSelector{MatchLabels: template.Labels}, Template: template},
+			Name: name,
+			Spec: appsv1.DeploymentSpec{Replicas: &replicas, Selector: &metav1.LabelSelector{MatchLabels: template.Labels}, Template: template},
 		}
 	}
 	burst := deployment(appBurst, 1)
@@ -142,7 +142,7 @@ func (m manifests) shop(binary string) *appsv1.DaemonSet {
 	template.Annotations = map[string]string{prepull.Annotation: "true"}
 	mount(&template.Spec, "/workload", v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: binary}})
 	return &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: appShop},
+		Name: appShop,
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: template.Labels},
 			Template: template,
@@ -157,8 +157,8 @@ func (m manifests) shop(binary string) *appsv1.DaemonSet {
 func (m manifests) job(n int) *batchv1.Job {
 	const deadline = 20 * time.Second
 	job := &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("job-", n)},
-		Spec:       batchv1.JobSpec{Template: m.template("job", "exit", "0", "5s"), TTLSecondsAfterFinished: ptr.To[int32](10)},
+		Name: fmt.Sprint("job-", n),
+		Spec: batchv1.JobSpec{Template: m.template("job", "exit", "0", "5s"), TTLSecondsAfterFinished: ptr.To[int32](10)},
 	}
 	if n%2 == 1 {
 		job.Spec.Template, job.Spec.ActiveDeadlineSeconds = m.template("job", "serve"), ptr.To(int64(deadline.Seconds()))
@@ -170,8 +170,8 @@ func (m manifests) job(n int) *batchv1.Job {
 func services() []*v1.Service {
 	service := func(app string, port int32) *v1.Service {
 		return &v1.Service{
-			ObjectMeta: metav1.ObjectMeta{Name: app},
-			Spec:       v1.ServiceSpec{Selector: map[string]string{labelApp: app}, Ports: []v1.ServicePort{{Port: port}}},
+			Name: app,
+			Spec: v1.ServiceSpec{Selector: map[string]string{labelApp: app}, Ports: []v1.ServicePort{{Port: port}}},
 		}
 	}
 	all := []*v1.Service{service(appWeb, 8080), service(appDatabase, 2379)}

@@ -27,9 +27,9 @@ func (c *Cluster) Kubeconfig() string {
 func (c *Cluster) RESTConfig() *rest.Config {
 	admin := c.pair("client-" + adminUser)
 	return &rest.Config{
-		Host:            c.Server(),
-		TLSClientConfig: rest.TLSClientConfig{CAFile: c.CAFile(), CertFile: admin.cert, KeyFile: admin.key},
-		QPS:             -1,
+		Host:   c.Server(),
+		CAFile: c.CAFile(), CertFile: admin.cert, KeyFile: admin.key,
+		QPS: -1,
 	}
 }
 

@@ -228,7 +228,7 @@ func testKubelet(t *testing.T, c *Cluster) {
 
 	port := listener.Addr().(*net.TCPAddr).Port
 	nodes := c.Client().CoreV1().Nodes()
-	node, err := nodes.Create(t.Context(), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "fake"}}, metav1.CreateOptions{})
+	node, err := nodes.Create(t.Context(), &corev1.Node{Name: "fake"}, metav1.CreateOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -258,7 +258,7 @@ func testNodeIdentity(t *testing.T, c *Cluster) {
 		t.Fatal(err)
 	}
 	create := func(name string) error {
-		_, err := client.CoreV1().Nodes().Create(t.Context(), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
+		_, err := client.CoreV1().Nodes().Create(t.Context(), &corev1.Node{Name: name}, metav1.CreateOptions{})
 		return err
 	}
 	if err := create("confined"); err != nil {

@@ -131,7 +131,7 @@ func (e *edge) startAutoscaler(endpoint string, qemu hypervisor) {
 	const name = poolName + "-autoscaler"
 	e.kubectl("create", "configmap", name)
 	_, err := e.cluster.Client().CoordinationV1().Leases(v1.NamespaceDefault).Create(e.Context(),
-		&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
+		&coordinationv1.Lease{Name: name}, metav1.CreateOptions{})
 	must(e.T, err)
 	cmd := e.cluster.Command(context.Background(), e.binary, "autoscale",
 		"--pool", poolName, "--pool-secret", "default/"+poolName, "--kubeconfig", e.cluster.Kubeconfig(), "--endpoint", endpoint,

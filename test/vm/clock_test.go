@@ -25,7 +25,7 @@ func TestOfflineHostOutlastsAStepOfItsClock(t *testing.T) {
 	e.run("app", "echo -n x >> /marks/app; exec sleep 1d", func(p *v1.Pod) {
 		p.Spec.Tolerations = []v1.Toleration{{Operator: v1.TolerationOpExists}}
 		marks := &v1.HostPathVolumeSource{Path: "/srv/marks", Type: new(v1.HostPathDirectoryOrCreate)}
-		p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "marks", VolumeSource: v1.VolumeSource{HostPath: marks}})
+		p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "marks", HostPath: marks})
 		c := &p.Spec.Containers[0]
 		c.VolumeMounts = append(c.VolumeMounts, v1.VolumeMount{Name: "marks", MountPath: "/marks"})
 	})

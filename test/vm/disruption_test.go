@@ -115,7 +115,7 @@ spec: {containers: [{name: main, image: %q, command: [sh, -c, %q]}]}}`, images.B
 	e.restartNode("--shutdown-grace-period=100s", "--shutdown-grace-period-critical-pods=40s", "--pod-manifest-path="+manifests)
 	e.awaitNodeEvent(v1.EventTypeWarning, "GracefulShutdownShortened", "at most 5s")
 	e.configureLogind()
-	static := e.await(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: v1.NamespaceDefault, Name: "static-" + nodeName}}, "is Ready", ready)
+	static := e.await(&v1.Pod{Namespace: v1.NamespaceDefault, Name: "static-" + nodeName}, "is Ready", ready)
 	pod := e.runWithHook("rebooted", "")
 	e.runOnMachine("touch " + gateFile)
 	e.shutDown("reboot")
@@ -179,9 +179,8 @@ func (e *edge) runWithHook(name, priorityClass string) *v1.Pod {
 	return e.run(name, untilTerminated, func(p *v1.Pod) {
 		p.Spec.PriorityClassName, p.Spec.TerminationGracePeriodSeconds = priorityClass, new(int64(600))
 		dir := filepath.Dir(gateFile)
-		p.Spec.Volumes = []v1.Volume{{Name: "gate", VolumeSource: v1.VolumeSource{
-			HostPath: &v1.HostPathVolumeSource{Path: dir, Type: new(v1.HostPathDirectoryOrCreate)},
-		}}}
+		p.Spec.Volumes = []v1.Volume{{Name: "gate",
+			HostPath: &v1.HostPathVolumeSource{Path: dir, Type: new(v1.HostPathDirectoryOrCreate)}}}
 		c := &p.Spec.Containers[0]
 		c.VolumeMounts = []v1.VolumeMount{{Name: "gate", MountPath: dir}}
 		c.Lifecycle = &v1.Lifecycle{PreStop: &v1.LifecycleHandler{Exec: &v1.ExecAction{Command: []string{"sh", "-c", hook}}}}

@@ -84,7 +84,7 @@ func TestOfflineReboot(t *testing.T) {
 		until nc -w 5 greeter.default.svc.cluster.local. 80 -e sh -c 'cat > /marks/greeting' && [ -s /marks/greeting ]; do sleep 1; done; exec sleep 1d`
 	app := e.run("app", script, withOfflineInputs)
 	named := func(name string) *v1.Pod {
-		return &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: v1.NamespaceDefault, Name: name}}
+		return &v1.Pod{Namespace: v1.NamespaceDefault, Name: name}
 	}
 	fenced, optedIn := e.await(named("fenced-0"), "is Ready", ready), e.await(named("opted-in-0"), "is Ready", ready)
 	e.awaitOutput("cat "+marksDir+"/app", "configured x persisted-in-a-secret")
@@ -137,7 +137,7 @@ func withOfflineInputs(p *v1.Pod) {
 	p.Spec.DNSPolicy = v1.DNSClusterFirst
 	c := &p.Spec.Containers[0]
 	c.ImagePullPolicy = v1.PullAlways
-	c.EnvFrom = []v1.EnvFromSource{{ConfigMapRef: &v1.ConfigMapEnvSource{LocalObjectReference: v1.LocalObjectReference{Name: "settings"}}}}
+	c.EnvFrom = []v1.EnvFromSource{{ConfigMapRef: &v1.ConfigMapEnvSource{Name: "settings"}}}
 	for name, source := range map[string]v1.VolumeSource{
 		"marks":  {HostPath: &v1.HostPathVolumeSource{Path: marksDir, Type: new(v1.HostPathDirectoryOrCreate)}},
 		"data":   {PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "data"}},

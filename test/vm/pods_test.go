@@ -34,7 +34,7 @@ func (e *edge) start(name, script string, edit func(*v1.Pod)) *v1.Pod {
 	e.Helper()
 	no, grace := false, int64(1)
 	pod := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: v1.NamespaceDefault, Name: name},
+		Namespace: v1.NamespaceDefault, Name: name,
 		Spec: v1.PodSpec{
 			AutomountServiceAccountToken: &no, TerminationGracePeriodSeconds: &grace, DNSPolicy: v1.DNSDefault,
 			Containers: []v1.Container{{Name: "main", Image: images.Busybox, Command: []string{"sh", "-c", script}}},

@@ -72,9 +72,8 @@ func TestPoolService(t *testing.T) {
 // withSlowHook adds a preStop hook that leaves a file on the host, unless systemd kills the container first.
 func withSlowHook(p *v1.Pod) {
 	p.Spec.TerminationGracePeriodSeconds = new(int64(120))
-	p.Spec.Volumes = []v1.Volume{{Name: "hooks", VolumeSource: v1.VolumeSource{
-		HostPath: &v1.HostPathVolumeSource{Path: "/var/hooks", Type: new(v1.HostPathDirectoryOrCreate)},
-	}}}
+	p.Spec.Volumes = []v1.Volume{{Name: "hooks",
+		HostPath: &v1.HostPathVolumeSource{Path: "/var/hooks", Type: new(v1.HostPathDirectoryOrCreate)}}}
 	c := &p.Spec.Containers[0]
 	c.VolumeMounts = []v1.VolumeMount{{Name: "hooks", MountPath: "/hooks"}}
 	c.Lifecycle = &v1.Lifecycle{PreStop: &v1.LifecycleHandler{Exec: &v1.ExecAction{Command: []string{"sh", "-c", "sleep 8; echo drained > /hooks/done"}}}}
@@ -85,7 +84,7 @@ func (e *edge) startPool() string {
 	e.Helper()
 	e.kubectl("create", "secret", "generic", poolName)
 	_, err := e.cluster.Client().CoordinationV1().Leases(v1.NamespaceDefault).Create(e.Context(),
-		&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: poolNode}}, metav1.CreateOptions{})
+		&coordinationv1.Lease{Name: poolNode}, metav1.CreateOptions{})
 	must(e.T, err)
 	e.allowNetwork()
 	e.kubectl("create", "clusterrolebinding", poolName, "--clusterrole=network", "--user=system:node:"+poolNode)

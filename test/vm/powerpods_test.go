@@ -99,15 +99,14 @@ func (s *powerSite) createPod(image *siteImage) *sitePod {
 		p.Spec.NodeSelector = map[string]string{v1.LabelHostname: edgeNode}
 		p.Spec.Tolerations = []v1.Toleration{{Operator: v1.TolerationOpExists}}
 		p.Spec.AutomountServiceAccountToken, p.Spec.DNSPolicy = new(true), v1.DNSClusterFirst
-		p.Spec.Volumes = []v1.Volume{{Name: "files", VolumeSource: v1.VolumeSource{
-			ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: s.files.name}},
-		}}}
+		p.Spec.Volumes = []v1.Volume{{Name: "files",
+			ConfigMap: &v1.ConfigMapVolumeSource{Name: s.files.name}}}
 		c := &p.Spec.Containers[0]
 		c.Image, c.Command = image.name, []string{"/bin/httpd", "-f", "-h", "/files", "-r", p.Name + " $(REVISION)"}
 		c.VolumeMounts = []v1.VolumeMount{{Name: "files", MountPath: "/files"}}
-		c.EnvFrom = []v1.EnvFromSource{{ConfigMapRef: &v1.ConfigMapEnvSource{LocalObjectReference: v1.LocalObjectReference{Name: s.settings.name}}}}
+		c.EnvFrom = []v1.EnvFromSource{{ConfigMapRef: &v1.ConfigMapEnvSource{Name: s.settings.name}}}
 		c.StartupProbe = &v1.Probe{
-			ProbeHandler:     v1.ProbeHandler{HTTPGet: &v1.HTTPGetAction{Path: "/REVISION", Port: intstr.FromInt(80)}},
+			HTTPGet:          &v1.HTTPGetAction{Path: "/REVISION", Port: intstr.FromInt32(80)},
 			PeriodSeconds:    1,
 			TimeoutSeconds:   10,
 			FailureThreshold: 600,

@@ -105,7 +105,7 @@ func bindToEdgeNode(p *v1.Pod) { p.Spec.NodeName = edgeNode }
 func (s *site) requireJobBackoff(name string, offset time.Duration) {
 	s.setClockOffset(offset)
 	_, err := s.cluster.Client().BatchV1().Jobs(v1.NamespaceDefault).Create(s.Context(), &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: batchv1.JobSpec{BackoffLimit: new(int32(2)), Template: v1.PodTemplateSpec{Spec: v1.PodSpec{
 			NodeName: edgeNode, RestartPolicy: v1.RestartPolicyNever, AutomountServiceAccountToken: new(false), DNSPolicy: v1.DNSDefault,
 			Containers: []v1.Container{{Name: "main", Image: images.Busybox, Command: []string{"false"}}},

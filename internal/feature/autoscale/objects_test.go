@@ -26,9 +26,9 @@ func stripped[T metav1.Object](object runtime.Object) T {
 // boundVolume returns a volume that is bound to the claim "data".
 func boundVolume(name string, source v1.PersistentVolumeSource) *v1.PersistentVolume {
 	return stripped[*v1.PersistentVolume](&v1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Spec:       v1.PersistentVolumeSpec{PersistentVolumeSource: source, ClaimRef: &v1.ObjectReference{Namespace: "app", Name: "data", UID: "data"}},
-		Status:     v1.PersistentVolumeStatus{Phase: v1.VolumeBound},
+		Name:   name,
+		Spec:   v1.PersistentVolumeSpec{PersistentVolumeSource: source, ClaimRef: &v1.ObjectReference{Namespace: "app", Name: "data", UID: "data"}},
+		Status: v1.PersistentVolumeStatus{Phase: v1.VolumeBound},
 	})
 }
 
@@ -69,8 +69,8 @@ func testPolicy() decide.Policy {
 
 func pendingPod(name, cpu string, since time.Time) *v1.Pod {
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "app", Name: name, UID: types.UID(name)},
-		Spec:       v1.PodSpec{Containers: []v1.Container{{Resources: v1.ResourceRequirements{Requests: resources("cpu", cpu)}}}},
+		Namespace: "app", Name: name, UID: types.UID(name),
+		Spec: v1.PodSpec{Containers: []v1.Container{{Resources: v1.ResourceRequirements{Requests: resources("cpu", cpu)}}}},
 		Status: v1.PodStatus{Phase: v1.PodPending, Conditions: []v1.PodCondition{{
 			Type: v1.PodScheduled, Status: v1.ConditionFalse, Reason: v1.PodReasonUnschedulable, LastTransitionTime: metav1.NewTime(since),
 		}}},

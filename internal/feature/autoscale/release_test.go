@@ -28,7 +28,7 @@ func (r *rig) readRelease03(name string) []byte {
 
 func (r *rig) setConfigMap(data map[string]string) {
 	r.t.Helper()
-	object := &v1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "state-autoscaler"}, Data: data}
+	object := &v1.ConfigMap{Namespace: "ns", Name: "state-autoscaler", Data: data}
 	_, err := r.api.CoreV1().ConfigMaps("ns").Update(r.t.Context(), object, metav1.UpdateOptions{})
 	r.must(err)
 }

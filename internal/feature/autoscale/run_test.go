@@ -78,17 +78,16 @@ func newRig(t *testing.T) *rig {
 		return metav1.ObjectMeta{Namespace: "ns", Name: name, Annotations: map[string]string{"tombolo.dev/pool-address": "127.0.0.1:1"}}
 	}
 	r.api = fake.NewSimpleClientset(
-		&v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "kube-system", UID: "cluster"}}, &v1.ConfigMap{ObjectMeta: meta("state-autoscaler")},
+		&v1.Namespace{Name: "kube-system", UID: "cluster"}, &v1.ConfigMap{ObjectMeta: meta("state-autoscaler")},
 		&v1.Secret{ObjectMeta: meta("state"), Data: map[string][]byte{"version": []byte("1"), "ca.crt": ca.Pair().CertificatePEM, "ca.key": ca.Pair().KeyPEM}},
 		&coordinationv1.Lease{ObjectMeta: meta("state-0")}, &coordinationv1.Lease{ObjectMeta: meta("state-1")},
 		&coordinationv1.Lease{ObjectMeta: meta("state-autoscaler")},
 	)
 	r.must(os.Mkdir(filepath.Join(r.dir, "machines"), 0o755))
 	r.must(os.WriteFile(filepath.Join(r.dir, "driver"), []byte(fileDriver), 0o755))
-	r.scaler = &scaler{metrics: newMetrics(nil, "burst", 3), Options: Options{
+	r.scaler = &scaler{metrics: newMetrics(nil, "burst", 3),
 		Policy: testPolicy(), Secret: types.NamespacedName{Namespace: "ns", Name: "state"}, Driver: filepath.Join(r.dir, "driver"),
-		Endpoint: "pool.example.com:8470", Client: r.api, Clock: r.clock, Logger: slog.New(slog.DiscardHandler),
-	}}
+		Endpoint: "pool.example.com:8470", Client: r.api, Clock: r.clock, Logger: slog.New(slog.DiscardHandler)}
 	return r
 }
 
@@ -167,8 +166,8 @@ func (r *rig) join(slot int, token string) {
 	_, err = leases.Update(r.t.Context(), lease, metav1.UpdateOptions{})
 	r.must(err)
 	r.must(r.api.Tracker().Add(&v1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: poolstore.NodeLabels("burst", r.Secret)},
-		Status:     v1.NodeStatus{Allocatable: r.Template.Allocatable, Conditions: r.readyNow()},
+		Name: name, Labels: poolstore.NodeLabels("burst", r.Secret),
+		Status: v1.NodeStatus{Allocatable: r.Template.Allocatable, Conditions: r.readyNow()},
 	}))
 	r.eventually("the Node is cached", func() bool { _, ok, _ := r.watches.nodes.GetStore().GetByKey(name); return ok })
 }
@@ -336,7 +335,7 @@ func TestStepWithoutAStoredStateHasNoEffect(t *testing.T) {
 		},
 		"newer release": func(r *rig) {
 			_, err := r.api.CoreV1().ConfigMaps("ns").Update(t.Context(), &v1.ConfigMap{
-				ObjectMeta: metav1.ObjectMeta{Name: "state-autoscaler"}, Data: map[string]string{inventory.StateKey: `{"version":"2"}`},
+				Name: "state-autoscaler", Data: map[string]string{inventory.StateKey: `{"version":"2"}`},
 			}, metav1.UpdateOptions{})
 			r.must(err)
 		},

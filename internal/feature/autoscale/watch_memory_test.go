@@ -36,19 +36,17 @@ func replica(i int) v1.Pod {
 	fields := &metav1.FieldsV1{}
 	_ = fields.UnmarshalJSON(fmt.Appendf(nil, `{"f:%04500d":{}}`, i))
 	pod := v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: fmt.Sprint("team-", i/300), Name: fmt.Sprint(workload, "-", i), UID: types.UID(fmt.Sprintf("%036d", i)),
-			Labels: map[string]string{
-				"app.kubernetes.io/name": "checkout", "app.kubernetes.io/instance": workload, "app.kubernetes.io/version": "1.24.3",
-				"app.kubernetes.io/managed-by": "Helm", "pod-template-hash": "7d9c6b5f4d",
-			},
-			OwnerReferences: []metav1.OwnerReference{{
-				APIVersion: "apps/v1", Kind: "ReplicaSet", Name: workload, UID: types.UID(workload), Controller: new(true),
-			}},
-			ManagedFields: []metav1.ManagedFieldsEntry{{FieldsV1: fields}},
+		Namespace: fmt.Sprint("team-", i/300), Name: fmt.Sprint(workload, "-", i), UID: types.UID(fmt.Sprintf("%036d", i)),
+		Labels: map[string]string{
+			"app.kubernetes.io/name": "checkout", "app.kubernetes.io/instance": workload, "app.kubernetes.io/version": "1.24.3",
+			"app.kubernetes.io/managed-by": "Helm", "pod-template-hash": "7d9c6b5f4d",
 		},
-		Spec:   v1.PodSpec{NodeName: fmt.Sprint("worker-", i/podsPerNode), SchedulerName: v1.DefaultSchedulerName},
-		Status: v1.PodStatus{Phase: v1.PodRunning, StartTime: new(metav1.Unix(1, 0))},
+		OwnerReferences: []metav1.OwnerReference{{
+			APIVersion: "apps/v1", Kind: "ReplicaSet", Name: workload, UID: types.UID(workload), Controller: new(true),
+		}},
+		ManagedFields: []metav1.ManagedFieldsEntry{{FieldsV1: fields}},
+		Spec:          v1.PodSpec{NodeName: fmt.Sprint("worker-", i/podsPerNode), SchedulerName: v1.DefaultSchedulerName},
+		Status:        v1.PodStatus{Phase: v1.PodRunning, StartTime: new(metav1.Unix(1, 0))},
 	}
 	for _, key := range []string{v1.TaintNodeNotReady, v1.TaintNodeUnreachable} {
 		toleration := v1.Toleration{Key: key, Operator: v1.TolerationOpExists, Effect: v1.TaintEffectNoExecute, TolerationSeconds: new(int64(300))}
@@ -57,7 +55,7 @@ func replica(i int) v1.Pod {
 	for _, kind := range []v1.PodConditionType{v1.PodReadyToStartContainers, v1.PodInitialized, v1.PodReady, v1.ContainersReady, v1.PodScheduled} {
 		pod.Status.Conditions = append(pod.Status.Conditions, v1.PodCondition{Type: kind, Status: v1.ConditionTrue})
 	}
-	pod.Spec.Volumes = []v1.Volume{{Name: "tmp", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}}}}
+	pod.Spec.Volumes = []v1.Volume{{Name: "tmp", EmptyDir: &v1.EmptyDirVolumeSource{}}}
 	for _, name := range []string{"app", "proxy"} {
 		amounts := v1.ResourceList{v1.ResourceCPU: resource.MustParse("100m"), v1.ResourceMemory: resource.MustParse("128Mi")}
 		c := v1.Container{Name: name, Resources: v1.ResourceRequirements{Requests: amounts, Limits: amounts}}
@@ -71,7 +69,7 @@ func replica(i int) v1.Pod {
 
 // worker returns a Node with the 50 images that a kubelet reports.
 func worker(i int) v1.Node {
-	node := v1.Node{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("worker-", i), Labels: map[string]string{}}}
+	node := v1.Node{Name: fmt.Sprint("worker-", i), Labels: map[string]string{}}
 	for n := range 20 {
 		node.Labels[fmt.Sprint("topology.example.com/label-", n)] = node.Name
 	}
@@ -98,11 +96,11 @@ func (s *unstreamedAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case query.Has("watch"):
 		<-r.Context().Done()
 	case path.Base(r.URL.Path) == "pods":
-		list := &v1.PodList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PodList"}}
+		list := &v1.PodList{APIVersion: "v1", Kind: "PodList"}
 		list.Continue = s.page(r, s.pods, func(i int) { list.Items = append(list.Items, replica(i)) })
 		writeProtobuf(w, list)
 	case path.Base(r.URL.Path) == "nodes":
-		list := &v1.NodeList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "NodeList"}}
+		list := &v1.NodeList{APIVersion: "v1", Kind: "NodeList"}
 		list.Continue = s.page(r, s.pods/podsPerNode, func(i int) { list.Items = append(list.Items, worker(i)) })
 		writeProtobuf(w, list)
 	default:

@@ -35,7 +35,7 @@ func TestWatchesCacheBudgetsAndControllers(t *testing.T) {
 
 func claimingPod(r *rig) *v1.Pod {
 	pod := pendingPod("db", "1", r.clock.Now())
-	pod.Spec.Volumes = []v1.Volume{{VolumeSource: v1.VolumeSource{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "data"}}}}
+	pod.Spec.Volumes = []v1.Volume{{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "data"}}}
 	return pod
 }
 
@@ -100,7 +100,7 @@ func TestEndedPodCountsOnlyForItsOwnNode(t *testing.T) {
 	ended.add(pod)
 	// A Node that is newer than the pod belongs to the slot's next host.
 	for age, want := range map[time.Duration]int{time.Hour: 1, -time.Hour: 0} {
-		node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "burst-0", CreationTimestamp: metav1.NewTime(r.clock.Now().Add(-age))}}
+		node := &v1.Node{Name: "burst-0", CreationTimestamp: metav1.NewTime(r.clock.Now().Add(-age))}
 		if got := ended.on(node); len(got) != want {
 			t.Errorf("a Node of the age %s has %d ended pods, want %d", age, len(got), want)
 		}

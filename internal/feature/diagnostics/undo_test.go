@@ -18,7 +18,7 @@ func TestUndoAdviceNamesOnlyAValidWorkload(t *testing.T) {
 		{"ReplicaSet", "shop"}:        false,
 	} {
 		reference := metav1.OwnerReference{APIVersion: "apps/v1", Kind: owner[0], Name: owner[1], Controller: new(true)}
-		pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "app", OwnerReferences: []metav1.OwnerReference{reference}}}
+		pod := &v1.Pod{Namespace: "app", OwnerReferences: []metav1.OwnerReference{reference}}
 		if advice := UndoAdvice(pod); (advice != "") != advised {
 			t.Errorf("the advice for the owner %q is %q", owner, advice)
 		}

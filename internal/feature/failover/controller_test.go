@@ -30,21 +30,21 @@ func ago(d time.Duration) metav1.Time { return metav1.NewTime(time.Now().Add(-d)
 func newHeartbeat(name string, ready v1.ConditionStatus, age time.Duration) heartbeat {
 	return heartbeat{
 		node: &v1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID(name)},
-			Status:     v1.NodeStatus{Conditions: []v1.NodeCondition{{Type: v1.NodeReady, Status: ready, LastTransitionTime: ago(time.Hour)}}},
+			Name: name, UID: types.UID(name),
+			Status: v1.NodeStatus{Conditions: []v1.NodeCondition{{Type: v1.NodeReady, Status: ready, LastTransitionTime: ago(time.Hour)}}},
 		},
 		lease: &coordinationv1.Lease{
-			ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: v1.NamespaceNodeLease},
-			Spec:       coordinationv1.LeaseSpec{RenewTime: &metav1.MicroTime{Time: ago(age).Time}},
+			Name: name, Namespace: v1.NamespaceNodeLease,
+			Spec: coordinationv1.LeaseSpec{RenewTime: &metav1.MicroTime{Time: ago(age).Time}},
 		},
 	}
 }
 
 func newPod(name, app, node string) *v1.Pod {
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: "tombolo", UID: types.UID("uid-" + name), Labels: labels.Set{"app": app}},
-		Spec:       v1.PodSpec{NodeName: node},
-		Status:     v1.PodStatus{Phase: v1.PodRunning},
+		Name: name, Namespace: "tombolo", UID: types.UID("uid-" + name), Labels: labels.Set{"app": app},
+		Spec:   v1.PodSpec{NodeName: node},
+		Status: v1.PodStatus{Phase: v1.PodRunning},
 	}
 }
 

@@ -51,8 +51,8 @@ func TestDurationCountsFromThePodsStart(t *testing.T) {
 		{"soon", nil, false},
 	} {
 		pod := &v1.Pod{
-			ObjectMeta: metav1.ObjectMeta{CreationTimestamp: *ago(3 * time.Hour), Annotations: map[string]string{DoNotDisrupt: c.value}},
-			Status:     v1.PodStatus{StartTime: c.started},
+			CreationTimestamp: *ago(3 * time.Hour), Annotations: map[string]string{DoNotDisrupt: c.value},
+			Status: v1.PodStatus{StartTime: c.started},
 		}
 		if got := Annotation(pod, now) != ""; got != c.want {
 			t.Errorf("the protection by %q of a pod that started at %v is %t, want %t", c.value, c.started, got, c.want)

@@ -126,7 +126,7 @@ func protectionOf(sandbox *runtimeapi.PodSandbox, now time.Time) string {
 		return ""
 	}
 	started := metav1.NewTime(time.Unix(0, sandbox.GetCreatedAt()))
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: sandbox.GetAnnotations()}, Status: v1.PodStatus{StartTime: &started}}
+	pod := &v1.Pod{Annotations: sandbox.GetAnnotations(), Status: v1.PodStatus{StartTime: &started}}
 	return protection.Annotation(pod, now)
 }
 

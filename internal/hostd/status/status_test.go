@@ -15,7 +15,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/sys/unix"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	clocktesting "k8s.io/utils/clock/testing"
@@ -90,7 +89,7 @@ func newRoot(t *testing.T) string {
 	defer store.Close()
 	must(t, store.Put(&offlinepb.Entry{Key: checkpoint.NodeKey, Storage: offlinepb.Storage_STORAGE_DISK, Data: []byte("{}")}))
 	for uid, name := range map[types.UID]string{"web": "web", "secret": "secret\x1b[2J"} {
-		data, err := checkpoint.EncodePod(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, UID: uid}})
+		data, err := checkpoint.EncodePod(&v1.Pod{Namespace: "shop", Name: name, UID: uid})
 		must(t, err)
 		must(t, store.Put(&offlinepb.Entry{Key: checkpoint.PodKey(uid), Storage: offlinepb.Storage_STORAGE_DISK, Data: data}))
 	}

@@ -44,7 +44,7 @@ func newFakeMachine(t *testing.T, own bool) *fakeMachine {
 
 // newUnseenMachine returns a machine whose follower has run no step.
 func newUnseenMachine(t *testing.T, own bool) *fakeMachine {
-	m := &fakeMachine{t: t, comparison: comparison{running: "1.7", installed: "1.7", own: own}}
+	m := &fakeMachine{t: t, running: "1.7", installed: "1.7", own: own}
 	m.follower = &follower{
 		machine:  m,
 		starts:   &sync.RWMutex{},

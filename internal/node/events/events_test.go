@@ -22,7 +22,7 @@ func TestRecorderWritesKubeletEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		client := fake.NewClientset()
 		recorder, stop := events.Start(t.Context(), client.CoreV1(), "edge-1", slog.New(slog.DiscardHandler))
-		pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web-0", UID: "u1"}}
+		pod := &v1.Pod{Namespace: "shop", Name: "web-0", UID: "u1"}
 		recorder.Event(pod, v1.EventTypeWarning, "FailedMount", "no such volume")
 		recorder.Event(&v1.ObjectReference{APIVersion: "v1", Kind: "Node", Name: "edge-1", UID: "n1"}, v1.EventTypeNormal, "NodeReady", "Node edge-1 status is now: NodeReady")
 		synctest.Wait()
@@ -69,7 +69,7 @@ func TestRecorderDropsAfterStop(t *testing.T) {
 		client := fake.NewClientset()
 		recorder, stop := events.Start(t.Context(), client.CoreV1(), "edge-1", slog.New(slog.DiscardHandler))
 		stop()
-		recorder.Event(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "a"}}, v1.EventTypeNormal, "Killing", "late")
+		recorder.Event(&v1.Pod{Namespace: "shop", Name: "a"}, v1.EventTypeNormal, "Killing", "late")
 		synctest.Wait()
 		if n := len(client.Actions()); n != 0 {
 			t.Errorf("%d requests after the stop", n)

@@ -34,9 +34,8 @@ func server(t *testing.T, a *testCA, handle http.HandlerFunc) (*httptest.Server,
 	s.TLS = &tls.Config{ClientAuth: tls.VerifyClientCertIfGiven, ClientCAs: pool, MinVersion: tls.VersionTLS12}
 	s.StartTLS()
 	t.Cleanup(s.Close)
-	return s, &rest.Config{Host: s.URL, BearerToken: "bootstrap", TLSClientConfig: rest.TLSClientConfig{
-		CAData: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: s.Certificate().Raw}),
-	}}
+	return s, &rest.Config{Host: s.URL, BearerToken: "bootstrap",
+		CAData: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: s.Certificate().Raw})}
 }
 
 func caller(r *http.Request) string {

@@ -32,7 +32,6 @@ import (
 	authenticationv1 "k8s.io/api/authentication/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
@@ -89,7 +88,7 @@ func newReviews(t *testing.T) *reviews {
 	client := &http.Client{Transport: &http.Transport{}}
 	var err error
 	r.client, err = kubernetes.NewForConfigAndClient(&rest.Config{
-		Host: r.server.URL, ContentConfig: rest.ContentConfig{ContentType: "application/json"}, QPS: -1,
+		Host: r.server.URL, ContentType: "application/json", QPS: -1,
 	}, client)
 	if err != nil {
 		t.Fatal(err)
@@ -287,7 +286,7 @@ func newBed(t *testing.T, change func(*bed, *Options)) *bed {
 		t.Fatal(err)
 	}
 	b.url = "https://" + listener.Addr().String()
-	b.config = &rest.Config{Host: b.url, BearerToken: "admin", TLSClientConfig: rest.TLSClientConfig{Insecure: true}}
+	b.config = &rest.Config{Host: b.url, BearerToken: "admin", Insecure: true}
 	b.stop, b.done = cancel, make(chan error, 1)
 	go func() { b.done <- b.server.Run(ctx) }()
 	t.Cleanup(func() {
@@ -363,7 +362,7 @@ func unseen(b *bed, link error) func() error {
 func newView() *fakeView {
 	running := v1.ContainerState{Running: &v1.ContainerStateRunning{}}
 	pod := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "web", UID: "uid-web"},
+		Namespace: "ns", Name: "web", UID: "uid-web",
 		Spec: v1.PodSpec{
 			InitContainers: []v1.Container{{Name: "setup", Image: "img"}},
 			Containers:     []v1.Container{{Name: "app", Image: "img"}, {Name: "tty", Image: "img", TTY: true, Stdin: true}},

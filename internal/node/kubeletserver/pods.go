@@ -10,7 +10,6 @@ import (
 	"net/http"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
@@ -59,7 +58,7 @@ func (h *podListHandler) serveRunningPods(w http.ResponseWriter, _ *http.Request
 }
 
 func runningPod(status *cri.PodStatus, running []*cri.ContainerStatus) v1.Pod {
-	pod := v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: status.Name, Namespace: status.Namespace, UID: status.UID}}
+	pod := v1.Pod{Name: status.Name, Namespace: status.Namespace, UID: status.UID}
 	for _, c := range running {
 		pod.Spec.Containers = append(pod.Spec.Containers, v1.Container{Name: c.Name, Image: c.Image})
 	}
@@ -67,7 +66,7 @@ func runningPod(status *cri.PodStatus, running []*cri.ContainerStatus) v1.Pod {
 }
 
 func (h *podListHandler) writePods(w http.ResponseWriter, items []v1.Pod) {
-	data, err := json.Marshal(v1.PodList{TypeMeta: metav1.TypeMeta{Kind: "PodList", APIVersion: "v1"}, Items: items})
+	data, err := json.Marshal(v1.PodList{Kind: "PodList", APIVersion: "v1", Items: items})
 	if err != nil {
 		writeText(w, http.StatusInternalServerError, fmt.Sprintf("encoding the pod list: %v", err))
 		return

@@ -16,7 +16,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	stats "k8s.io/kubelet/pkg/apis/stats/v1alpha1"
 	testingclock "k8s.io/utils/clock/testing"
 
@@ -82,19 +81,19 @@ func newStorageBed(t *testing.T, register func(grpc.ServiceRegistrar)) *bed {
 	b, _ := newUsageBed(t, func(b *bed, o *Options) {
 		o.HostServices, o.Gatherer = hostServices(t, register), prometheus.NewRegistry()
 		b.view.pods = []*v1.Pod{{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "used", UID: "uid-used"},
+			Namespace: "ns", Name: "used", UID: "uid-used",
 			Spec: v1.PodSpec{
 				Containers: []v1.Container{{Name: "app", VolumeMounts: []v1.VolumeMount{
 					{Name: "claim", MountPath: "/claim/"}, {Name: "again", MountPath: "again"}, {Name: "scratch", MountPath: "/scratch"},
 				}}},
 				Volumes: []v1.Volume{
-					{Name: "disk", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}}},
-					{Name: "memory", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{Medium: v1.StorageMediumMemory}}},
-					{Name: "config", VolumeSource: v1.VolumeSource{ConfigMap: &v1.ConfigMapVolumeSource{}}},
-					{Name: "secret", VolumeSource: v1.VolumeSource{Secret: &v1.SecretVolumeSource{}}},
-					{Name: "path", VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{}}},
+					{Name: "disk", EmptyDir: &v1.EmptyDirVolumeSource{}},
+					{Name: "memory", EmptyDir: &v1.EmptyDirVolumeSource{Medium: v1.StorageMediumMemory}},
+					{Name: "config", ConfigMap: &v1.ConfigMapVolumeSource{}},
+					{Name: "secret", Secret: &v1.SecretVolumeSource{}},
+					{Name: "path", HostPath: &v1.HostPathVolumeSource{}},
 					{Name: "claim", VolumeSource: claim}, {Name: "again", VolumeSource: claim},
-					{Name: "scratch", VolumeSource: v1.VolumeSource{Ephemeral: &v1.EphemeralVolumeSource{}}},
+					{Name: "scratch", Ephemeral: &v1.EphemeralVolumeSource{}},
 				},
 			},
 		}}

@@ -21,8 +21,8 @@ import (
 // withSubstitutedPod adds the pod ns/agent, which was created an hour before noon.
 func withSubstitutedPod(b *bed, _ *Options) {
 	b.view.pods = append(b.view.pods, &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "agent", UID: "uid-agent", CreationTimestamp: metav1.NewTime(noon.Add(-time.Hour))},
-		Spec:       v1.PodSpec{InitContainers: []v1.Container{{Name: "init"}}, Containers: []v1.Container{{Name: "a"}, {Name: "b"}}},
+		Namespace: "ns", Name: "agent", UID: "uid-agent", CreationTimestamp: metav1.NewTime(noon.Add(-time.Hour)),
+		Spec: v1.PodSpec{InitContainers: []v1.Container{{Name: "init"}}, Containers: []v1.Container{{Name: "a"}, {Name: "b"}}},
 	})
 	b.view.statuses["uid-agent"] = v1.PodStatus{Phase: v1.PodRunning, Reason: "NetworkAgentNotRun", Message: "not started"}
 }

@@ -45,14 +45,14 @@ func newPoolCluster(t *testing.T, state machine.State, objects ...runtime.Object
 }
 
 func daemonSet(name string) *appsv1.DaemonSet {
-	set := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: "agents", Name: name, UID: types.UID(name)}}
+	set := &appsv1.DaemonSet{Namespace: "agents", Name: name, UID: types.UID(name)}
 	set.Spec.Template.Spec.Tolerations = []v1.Toleration{{Key: "pool", Operator: v1.TolerationOpExists}}
 	return set
 }
 
 func (c *poolCluster) bind(set *appsv1.DaemonSet, deletion *metav1.Time) {
 	owner := metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("DaemonSet"))
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{OwnerReferences: []metav1.OwnerReference{*owner}, DeletionTimestamp: deletion}}
+	pod := &v1.Pod{OwnerReferences: []metav1.OwnerReference{*owner}, DeletionTimestamp: deletion}
 	c.pods.Store(new(append(slices.Clone(*c.pods.Load()), pod)))
 }
 

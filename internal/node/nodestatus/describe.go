@@ -12,7 +12,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	kubeletapis "k8s.io/kubelet/pkg/apis"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
@@ -143,12 +142,10 @@ func (c *Config) skeleton(os, arch string) *v1.Node {
 	annotations := map[string]string{annotationAttach: "true", cri.LabelCluster: c.ClusterID}
 	maps.Copy(annotations, c.Annotations)
 	return &v1.Node{
-		ObjectMeta: metav1.ObjectMeta{
-			Name:        c.Name,
-			Labels:      labels,
-			Annotations: annotations,
-		},
-		Spec: v1.NodeSpec{ProviderID: c.providerID(""), Taints: slices.Clone(c.Taints)},
+		Name:        c.Name,
+		Labels:      labels,
+		Annotations: annotations,
+		Spec:        v1.NodeSpec{ProviderID: c.providerID(""), Taints: slices.Clone(c.Taints)},
 		Status: v1.NodeStatus{
 			// The host's name is no address: by default the API server would prefer it, and the kubelet API is not served there.
 			Addresses:        c.addresses(),

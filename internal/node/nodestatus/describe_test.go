@@ -155,7 +155,7 @@ func TestInheritCopiesOnlyOwnedFields(t *testing.T) {
 
 func TestInheritWithoutKnownArchitectureSetsNoEmptyLabels(t *testing.T) {
 	c := testConfig()
-	node := c.inherit(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "edge-1"}})
+	node := c.inherit(&v1.Node{Name: "edge-1"})
 	want := map[string]string{
 		"kubernetes.io/hostname": "edge-1", "topology.kubernetes.io/zone": "island", "example.com/kind": "edge",
 		"node.kubernetes.io/exclude-from-external-load-balancers": "true", "node.kubernetes.io/exclude-disruption": "true",

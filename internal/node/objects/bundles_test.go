@@ -16,7 +16,7 @@ import (
 )
 
 func trustBundle(name, signer string) *certificatesv1.ClusterTrustBundle {
-	return &certificatesv1.ClusterTrustBundle{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"of": signer}},
+	return &certificatesv1.ClusterTrustBundle{Name: name, Labels: map[string]string{"of": signer},
 		Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: signer, TrustBundle: "v1"}}
 }
 
@@ -25,7 +25,7 @@ func TestTrustBundlesAreWatchedOnReadAndNotifyReaders(t *testing.T) {
 		if n := a.watched("clustertrustbundles"); n != 0 {
 			t.Errorf("%d watches before the first read", n)
 		}
-		pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a", UID: "a"}}
+		pod := &v1.Pod{Namespace: "ns", Name: "a", UID: "a"}
 		if b, err := o.TrustBundle(t.Context(), pod, "plain"); err != nil || b.Spec.TrustBundle != "v1" {
 			t.Errorf("got %v, %v", b, err)
 		}

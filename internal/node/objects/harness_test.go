@@ -244,7 +244,7 @@ func (a *api) granted() int {
 }
 
 func podOf(uid string, change ...func(*v1.Pod)) *v1.Pod {
-	p := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "pod-" + uid, UID: types.UID(uid)}}
+	p := &v1.Pod{Namespace: "ns", Name: "pod-" + uid, UID: types.UID(uid)}
 	p.Spec.ServiceAccountName = "sa"
 	for _, f := range change {
 		f(p)
@@ -254,8 +254,8 @@ func podOf(uid string, change ...func(*v1.Pod)) *v1.Pod {
 
 func configMap(name, value string, change ...func(*v1.ConfigMap)) *v1.ConfigMap {
 	m := &v1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, ResourceVersion: "rv-" + value},
-		Data:       map[string]string{"k": value},
+		Namespace: "ns", Name: name, ResourceVersion: "rv-" + value,
+		Data: map[string]string{"k": value},
 	}
 	for _, f := range change {
 		f(m)

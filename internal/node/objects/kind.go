@@ -102,7 +102,7 @@ func anySource(pod *v1.Pod, matches func(*v1.VolumeProjection) bool) bool {
 			own.ConfigMap = &v1.ConfigMapProjection{LocalObjectReference: v.ConfigMap.LocalObjectReference}
 		}
 		if v.Secret != nil {
-			own.Secret = &v1.SecretProjection{LocalObjectReference: v1.LocalObjectReference{Name: v.Secret.SecretName}}
+			own.Secret = &v1.SecretProjection{Name: v.Secret.SecretName}
 		}
 		if matches(&own) {
 			return true

@@ -219,10 +219,10 @@ func TestWatchOfImmutableObjectIsStopped(t *testing.T) {
 func TestUnmountedObjectIsWatchedOnlyWhileRead(t *testing.T) {
 	shown := podOf("v", func(p *v1.Pod) {
 		p.Spec.Volumes = []v1.Volume{
-			{VolumeSource: v1.VolumeSource{ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "volume"}}}},
-			{VolumeSource: v1.VolumeSource{Projected: &v1.ProjectedVolumeSource{Sources: []v1.VolumeProjection{
-				{ConfigMap: &v1.ConfigMapProjection{LocalObjectReference: v1.LocalObjectReference{Name: "projected"}}},
-			}}}},
+			{ConfigMap: &v1.ConfigMapVolumeSource{Name: "volume"}},
+			{Projected: &v1.ProjectedVolumeSource{Sources: []v1.VolumeProjection{
+				{ConfigMap: &v1.ConfigMapProjection{Name: "projected"}},
+			}}},
 		}
 	})
 	objects := []runtime.Object{configMap("volume", "1"), configMap("projected", "1"), configMap("env", "1")}
@@ -253,10 +253,10 @@ func TestUnmountedObjectIsWatchedOnlyWhileRead(t *testing.T) {
 func TestMountedSecretsAreTracked(t *testing.T) {
 	pod := podOf("a", func(p *v1.Pod) {
 		p.Spec.Volumes = []v1.Volume{
-			{VolumeSource: v1.VolumeSource{Secret: &v1.SecretVolumeSource{SecretName: "s"}}},
-			{VolumeSource: v1.VolumeSource{Projected: &v1.ProjectedVolumeSource{Sources: []v1.VolumeProjection{
-				{Secret: &v1.SecretProjection{LocalObjectReference: v1.LocalObjectReference{Name: "p"}}},
-			}}}},
+			{Secret: &v1.SecretVolumeSource{SecretName: "s"}},
+			{Projected: &v1.ProjectedVolumeSource{Sources: []v1.VolumeProjection{
+				{Secret: &v1.SecretProjection{Name: "p"}},
+			}}},
 		}
 		p.Spec.ImagePullSecrets = []v1.LocalObjectReference{{Name: "pull"}}
 	})
@@ -278,8 +278,8 @@ func TestReferenceWithoutANameIsNotRead(t *testing.T) {
 func TestServicesAreFilteredByNamespace(t *testing.T) {
 	service := func(ns, name string) *v1.Service {
 		return &v1.Service{
-			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name, Annotations: map[string]string{"long": "text"}},
-			Spec:       v1.ServiceSpec{ClusterIP: "10.0.0.1", Ports: []v1.ServicePort{{Port: 80}}, Selector: map[string]string{"a": "b"}},
+			Namespace: ns, Name: name, Annotations: map[string]string{"long": "text"},
+			Spec: v1.ServiceSpec{ClusterIP: "10.0.0.1", Ports: []v1.ServicePort{{Port: 80}}, Selector: map[string]string{"a": "b"}},
 		}
 	}
 	names := func(t *testing.T, o *Objects, ns string) (out []string) {

@@ -168,10 +168,8 @@ func (c *podCertificates) request(ctx context.Context, pod *v1.Pod, want *v1.Pod
 		return nil, fmt.Errorf("while generating keypair: %w", err)
 	}
 	created, err := c.Client.CertificatesV1().PodCertificateRequests(pod.Namespace).Create(ctx, &certificatesv1.PodCertificateRequest{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: pod.Namespace, GenerateName: "req-",
-			OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: pod.UID}},
-		},
+		Namespace: pod.Namespace, GenerateName: "req-",
+		OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: pod.UID}},
 		Spec: certificatesv1.PodCertificateRequestSpec{
 			SignerName: want.SignerName, PodName: pod.Name, PodUID: pod.UID,
 			ServiceAccountName: pod.Spec.ServiceAccountName, ServiceAccountUID: account.UID,

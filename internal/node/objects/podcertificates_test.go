@@ -89,8 +89,8 @@ const issued = certificatesv1.PodCertificateRequestConditionTypeIssued
 func certified(t *testing.T, body func(t *testing.T, a *api, s *signer, get func() string)) {
 	t.Helper()
 	objects := []runtime.Object{
-		&v1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "sa", UID: "sa-uid"}},
-		&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node", UID: "node-uid"}},
+		&v1.ServiceAccount{Namespace: "ns", Name: "sa", UID: "sa-uid"},
+		&v1.Node{Name: "node", UID: "node-uid"},
 	}
 	inBubble(t, objects, func(t *testing.T, a *api, o *Objects) {
 		o.podCertificates.jitter = func(time.Duration) time.Duration { return time.Minute }
@@ -164,9 +164,7 @@ func TestPodCertificateRequestIdentifiesPod(t *testing.T) {
 		}
 		received.Spec.StubPKCS10Request = nil
 		want := &certificatesv1.PodCertificateRequest{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: "ns", Name: "req-1", GenerateName: "req-", OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: "pod-a", UID: "a"}},
-			},
+			Namespace: "ns", Name: "req-1", GenerateName: "req-", OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: "pod-a", UID: "a"}},
 			Spec: certificatesv1.PodCertificateRequestSpec{
 				SignerName: "x/y", PodName: "pod-a", PodUID: "a", ServiceAccountName: "sa", ServiceAccountUID: "sa-uid", NodeName: "node", NodeUID: "node-uid",
 				MaxExpirationSeconds: ptr.To[int32](7200), UnverifiedUserAnnotations: map[string]string{"x/a": "b"},

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	clientgotesting "k8s.io/client-go/testing"
@@ -34,7 +33,7 @@ func withLargeObjects(t *testing.T, body func(t *testing.T, a *api, o *Objects))
 			if strings.HasPrefix(name, "large-") {
 				object.Data["data"] = strings.Repeat("x", 1e6)
 			}
-			return true, &v1.ConfigMapList{ListMeta: metav1.ListMeta{ResourceVersion: "1"}, Items: []v1.ConfigMap{*object}}, nil
+			return true, &v1.ConfigMapList{ResourceVersion: "1", Items: []v1.ConfigMap{*object}}, nil
 		})
 		body(t, a, o)
 	})

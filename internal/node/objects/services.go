@@ -58,7 +58,7 @@ func (o *Objects) Services(ctx context.Context, namespace string) ([]*v1.Service
 // trimService keeps only the fields needed for environment variables: a cluster may have thousands.
 func trimService(service *v1.Service) *v1.Service {
 	return &v1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: service.Namespace, Name: service.Name},
-		Spec:       v1.ServiceSpec{ClusterIP: service.Spec.ClusterIP, Ports: service.Spec.Ports},
+		Namespace: service.Namespace, Name: service.Name,
+		Spec: v1.ServiceSpec{ClusterIP: service.Spec.ClusterIP, Ports: service.Spec.Ports},
 	}
 }

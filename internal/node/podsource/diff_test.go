@@ -22,13 +22,11 @@ var epoch = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 // newPod returns a pod bound to node "n"; age orders pods.
 func newPod(name string, uid types.UID, age time.Duration, change ...func(*v1.Pod)) *v1.Pod {
 	pod := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace:         "default",
-			Name:              name,
-			UID:               uid,
-			CreationTimestamp: metav1.NewTime(epoch.Add(-age)),
-			Labels:            map[string]string{"app": "x"},
-		},
+		Namespace:         "default",
+		Name:              name,
+		UID:               uid,
+		CreationTimestamp: metav1.NewTime(epoch.Add(-age)),
+		Labels:            map[string]string{"app": "x"},
 		Spec: v1.PodSpec{
 			NodeName: "n",
 			Containers: []v1.Container{{

@@ -60,7 +60,7 @@ func (a *api) list(context.Context, metav1.ListOptions) (runtime.Object, error) 
 	if a.listErr != nil {
 		return nil, a.listErr
 	}
-	list := &v1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: "10"}}
+	list := &v1.PodList{ResourceVersion: "10"}
 	for _, p := range a.pods {
 		list.Items = append(list.Items, *p.DeepCopy())
 	}
@@ -390,7 +390,7 @@ func TestLiveDistinguishesAbsenceFromFailure(t *testing.T) {
 func TestListedPodsFollowRemovalOfTheirPredecessors(t *testing.T) {
 	list := func(uids ...string) (out []any) {
 		for _, uid := range uids {
-			out = append(out, &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: types.UID(uid), Name: uid, Namespace: "ns"}})
+			out = append(out, &v1.Pod{UID: types.UID(uid), Name: uid, Namespace: "ns"})
 		}
 		return out
 	}

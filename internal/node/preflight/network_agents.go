@@ -90,8 +90,8 @@ func evaluateAgents(o *Observed) (findings []diagnostics.Finding) {
 	node := o.cluster.node
 	if node == nil {
 		node = &v1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: o.Node, Labels: map[string]string{v1.LabelHostname: o.Node, v1.LabelOSStable: "linux"}},
-			Spec:       v1.NodeSpec{Taints: o.cluster.Taints},
+			Name: o.Node, Labels: map[string]string{v1.LabelHostname: o.Node, v1.LabelOSStable: "linux"},
+			Spec: v1.NodeSpec{Taints: o.cluster.Taints},
 		}
 		node.Labels[v1.LabelArchStable] = o.Machine.Architecture
 		maps.Copy(node.Labels, o.cluster.Labels)

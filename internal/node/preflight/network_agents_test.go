@@ -18,7 +18,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/provider/check"
 )
 
 func TestNetworkAgentsThatReachTheNodeAreListed(t *testing.T) {
@@ -57,7 +56,7 @@ func TestNetworkAgentsThatReachTheNodeAreListed(t *testing.T) {
 		o := &Observed{
 			Node: "edge-1", network: observedNetwork{agents: findAgents(t.Context(), tc.credentials, "edge-1")},
 			Machine: &host.Facts{},
-			cluster: &observedCluster{Registration: check.Registration{Taints: []v1.Taint{{Key: "virtual", Effect: v1.TaintEffectNoSchedule}}}},
+			cluster: &observedCluster{Taints: []v1.Taint{{Key: "virtual", Effect: v1.TaintEffectNoSchedule}}},
 		}
 		var got []string
 		for _, f := range evaluateAgents(o) {

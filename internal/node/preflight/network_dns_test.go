@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
@@ -19,8 +18,8 @@ func TestMissingDNSServiceIsAWarning(t *testing.T) {
 	denied := fake.NewClientset()
 	denied.PrependReactor("list", "services", func(clienttesting.Action) (bool, runtime.Object, error) { return true, nil, errors.New("forbidden") })
 	openShift := fake.NewClientset(&v1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "openshift-dns", Name: "dns-default"},
-		Spec:       v1.ServiceSpec{ClusterIPs: []string{"172.30.0.10"}, Ports: []v1.ServicePort{{Port: 53, Protocol: v1.ProtocolUDP}}},
+		Namespace: "openshift-dns", Name: "dns-default",
+		Spec: v1.ServiceSpec{ClusterIPs: []string{"172.30.0.10"}, Ports: []v1.ServicePort{{Port: 53, Protocol: v1.ProtocolUDP}}},
 	})
 	for name, credentials := range map[string][]credential{"unknown": {{Interface: denied}}, "OpenShift": {{Interface: openShift}}} {
 		if lacksDNSService(t.Context(), credentials) {

@@ -233,7 +233,7 @@ func api(t *testing.T) *rest.Config {
 		}
 	}))
 	t.Cleanup(func() { server.CloseClientConnections(); server.Close() })
-	return &rest.Config{Host: server.URL, BearerToken: "right", ContentConfig: rest.ContentConfig{ContentType: "application/json"}}
+	return &rest.Config{Host: server.URL, BearerToken: "right", ContentType: "application/json"}
 }
 
 func TestPermissionsAreReviewedPerVerb(t *testing.T) {

@@ -15,7 +15,6 @@ import (
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	certutil "k8s.io/client-go/util/cert"
 
@@ -63,7 +62,7 @@ func TestPlatformIsDetected(t *testing.T) {
 			server.StartTLS()
 			defer server.Close()
 			o := check.Options{Node: "edge-1", Sources: []check.Source{{Node: true, Config: &rest.Config{
-				Host: server.URL, TLSClientConfig: rest.TLSClientConfig{CAData: cert}, Impersonate: rest.ImpersonationConfig{UserName: "system:node:edge-1"},
+				Host: server.URL, CAData: cert, Impersonate: rest.ImpersonationConfig{UserName: "system:node:edge-1"},
 			}}}}
 			if c := observeCluster(t.Context(), &o); c == nil || c.server.Platform() != tc.want {
 				t.Errorf("observed %+v, want the platform %q", c, tc.want)
@@ -78,7 +77,7 @@ func TestPlatformRequirements(t *testing.T) {
 	aks := platforms.Server{Names: []string{"x.azmk8s.io"}}
 	kind := platforms.Server{Names: []string{"kind-control-plane", "localhost"}}
 	k3s := platforms.Server{Version: "v1.34.1+k3s1"}
-	pending := &certificatesv1.CertificateSigningRequest{ObjectMeta: metav1.ObjectMeta{Name: "csr-1"}}
+	pending := &certificatesv1.CertificateSigningRequest{Name: "csr-1"}
 	approved := pending.DeepCopy()
 	approved.Status.Conditions = []certificatesv1.CertificateSigningRequestCondition{{Type: certificatesv1.CertificateApproved}}
 	for name, tc := range map[string]struct {
@@ -99,7 +98,7 @@ func TestPlatformRequirements(t *testing.T) {
 		},
 		"gke":              {cluster: observedCluster{server: gke}},
 		"gke, serving CSR": {cluster: observedCluster{server: gke, Registration: check.Registration{ServingSigner: builtIn}}, want: "warning omit --rotate-server-certificates"},
-		"gke, older Node":  {cluster: observedCluster{server: gke, node: &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "edge-1"}}}, want: "warning tombolo://edge-1"},
+		"gke, older Node":  {cluster: observedCluster{server: gke, node: &v1.Node{Name: "edge-1"}}, want: "warning tombolo://edge-1"},
 		"gke, no ID":       {cluster: observedCluster{server: gke, Registration: check.Registration{ProviderID: "none"}}, want: "warning omit --provider-id"},
 		"autopilot":        {cluster: observedCluster{server: gke}, err: errors.New("[denied by user-impersonation-limitation]"), want: "failed GKE Standard"},
 		"aks":              {cluster: observedCluster{server: aks}, want: "warning platform=aks"},
@@ -144,8 +143,8 @@ func TestMissingZoneIsAWarning(t *testing.T) {
 	}{
 		"no zone":     {observedCluster{node: &v1.Node{}}, diagnostics.Warning},
 		"not needed":  {observedCluster{topologyUnused: true}, diagnostics.OK},
-		"flag":        {observedCluster{Registration: check.Registration{Labels: zone}}, diagnostics.OK},
-		"on the Node": {observedCluster{node: &v1.Node{ObjectMeta: metav1.ObjectMeta{Labels: zone}}}, diagnostics.OK},
+		"flag":        {observedCluster{Labels: zone}, diagnostics.OK},
+		"on the Node": {observedCluster{node: &v1.Node{Labels: zone}}, diagnostics.OK},
 	} {
 		if got := tc.cluster.evaluateTopology()[0]; got.Status != tc.want {
 			t.Errorf("%s: %+v", name, got)

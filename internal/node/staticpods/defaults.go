@@ -80,7 +80,7 @@ func defaultContainer(c *v1.Container, hostNetwork bool) {
 			if c.Resources.Requests == nil {
 				c.Resources.Requests = v1.ResourceList{}
 			}
-			c.Resources.Requests[name] = limit.DeepCopy()
+			c.Resources.Requests[name] = limit
 		}
 	}
 	for _, p := range []*v1.Probe{c.StartupProbe, c.ReadinessProbe, c.LivenessProbe} {

@@ -162,7 +162,7 @@ func (f *feed) update(docs []document, broken map[string]error) {
 	before := f.manifests
 	f.manifests = map[string]*manifest{}
 	keep := func(origin string) *manifest {
-		m := cmp.Or(before[origin], &manifest{document: document{origin: origin}})
+		m := cmp.Or(before[origin], &manifest{origin: origin})
 		m.changed, f.manifests[origin] = false, m
 		return m
 	}

@@ -317,7 +317,7 @@ func inWorld(t *testing.T, body func(w *world)) {
 			pod.UID = types.UID("mirror-" + pod.Annotations[AnnotationMirror][:4])
 			return false, nil, nil
 		})
-		node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n", UID: "node-uid"}}
+		node := &v1.Node{Name: "n", UID: "node-uid"}
 		w.mux = New(Options{
 			API: w.api, NodeName: "n", Node: func() *v1.Node { return node }, MayRun: func(types.UID) bool { return w.runs.Load() },
 			Phase:  func(types.UID) v1.PodPhase { phase, _ := w.phase.Load().(v1.PodPhase); return phase },
@@ -395,7 +395,7 @@ func TestAPIPodsAreKnownWhileAFeedHasNotSynced(t *testing.T) {
 				t.Errorf("%s: synced is %t, and the pods are %v", what, synced, pods)
 			}
 		}
-		pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "app", UID: "app"}}
+		pod := &v1.Pod{Name: "app", UID: "app"}
 		w.show(lifecycle.PodAdded, pod)
 		w.show(lifecycle.PodAdded, w.mirror())
 		expect("during the first list", false, pod)
@@ -598,9 +598,8 @@ func TestMirrorPodOfCompletedStaticPodIsKept(t *testing.T) {
 func TestForeignMirrorPodIsDeletedAndAPIPodIsNeverStatic(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.events()
-		left := &v1.Pod{ObjectMeta: metav1.ObjectMeta{
-			Namespace: "default", Name: "left-n", UID: "m9", Annotations: map[string]string{AnnotationMirror: "old"},
-		}}
+		left := &v1.Pod{
+			Namespace: "default", Name: "left-n", UID: "m9", Annotations: map[string]string{AnnotationMirror: "old"}}
 		if err := w.client.Tracker().Add(left); err != nil {
 			t.Fatal(err)
 		}
@@ -608,7 +607,7 @@ func TestForeignMirrorPodIsDeletedAndAPIPodIsNeverStatic(t *testing.T) {
 		if _, err := w.client.CoreV1().Pods("default").Get(context.Background(), "left-n", metav1.GetOptions{}); !apierrors.IsNotFound(err) {
 			t.Errorf("it is still there: %v", err)
 		}
-		claims := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "x", UID: "u", Annotations: map[string]string{cri.AnnotationSource: "file"}}}
+		claims := &v1.Pod{Name: "x", UID: "u", Annotations: map[string]string{cri.AnnotationSource: "file"}}
 		if got := sanitizeSource(claims); got.Annotations[cri.AnnotationSource] != "api" || claims.Annotations[cri.AnnotationSource] != "file" {
 			t.Errorf("source %q, want api in a copy", got.Annotations[cri.AnnotationSource])
 		}

@@ -14,7 +14,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -31,8 +30,8 @@ var (
 
 func testPod() *v1.Pod {
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "web", UID: "u1"},
-		Status:     v1.PodStatus{Phase: v1.PodPending, Conditions: []v1.PodCondition{{Type: "foreign", Status: v1.ConditionTrue}}},
+		Namespace: "ns", Name: "web", UID: "u1",
+		Status: v1.PodStatus{Phase: v1.PodPending, Conditions: []v1.PodCondition{{Type: "foreign", Status: v1.ConditionTrue}}},
 	}
 }
 
@@ -74,7 +73,7 @@ func serve(t *testing.T, code int, body string) (*Sink, *[]request) {
 	}))
 	t.Cleanup(server.Close)
 	client, err := kubernetes.NewForConfig(&rest.Config{
-		Host: server.URL, ContentConfig: rest.ContentConfig{ContentType: runtime.ContentTypeJSON},
+		Host: server.URL, ContentType: runtime.ContentTypeJSON,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -43,8 +43,8 @@ func encode(t testing.TB, segments ...*networkpb.Segment) (wire []byte) {
 // feed passes bytes to a tunnel as its main carrier's input, checks its limits, and returns why it ended, if it did.
 func feed(t *testing.T, wire []byte) error {
 	r := NewResumable(ResumableOptions{
-		Options: Options{Limits: StreamLimits, Accept: serve, Metrics: NewMetrics(nil), Clock: clock.RealClock{}},
-		Hub:     lanes.NewHub(nil), Timeout: linkTimeout, Logger: slog.New(slog.DiscardHandler),
+		Limits: StreamLimits, Accept: serve, Metrics: NewMetrics(nil), Clock: clock.RealClock{},
+		Hub: lanes.NewHub(nil), Timeout: linkTimeout, Logger: slog.New(slog.DiscardHandler),
 	})
 	near, far := net.Pipe()
 	ctx, cancel := context.WithCancel(t.Context())

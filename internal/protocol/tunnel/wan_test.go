@@ -141,7 +141,7 @@ func (w *wan) start(t *testing.T, accept func(*Flow)) (host, node *Resumable) {
 	})
 	create := func(hub *lanes.Hub, isNode bool) *Resumable {
 		r := NewResumable(ResumableOptions{
-			Options: Options{Limits: StreamLimits, EvenIDs: isNode, Accept: accept, Metrics: NewMetrics(nil), Clock: clock.RealClock{}},
+			Limits: StreamLimits, EvenIDs: isNode, Accept: accept, Metrics: NewMetrics(nil), Clock: clock.RealClock{},
 			Hub:     hub,
 			Timeout: linkTimeout,
 			Fenced:  func() bool { return !isNode && w.fenced.Load() },

@@ -36,7 +36,7 @@ func (c *acceptedConn) detect(server *inbox.Listener) (io.ReadWriter, error) {
 	if !strings.Contains(methodInitials, string(first)) {
 		return replay, nil
 	}
-	request := &httpConn{carrier: carrier{Conn: replay}, accepted: c, decision: make(chan *websocket.Conn, 1)}
+	request := &httpConn{Conn: replay, accepted: c, decision: make(chan *websocket.Conn, 1)}
 	server.Deliver(request)
 	ws := <-request.decision
 	if ws == nil {

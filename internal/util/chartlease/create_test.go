@@ -41,17 +41,16 @@ func (c *oneLease) Update(_ context.Context, lease *coordinationv1.Lease, _ meta
 
 var (
 	errInvalid = apierrors.NewInvalid(coordinationv1.SchemeGroupVersion.WithKind("Lease").GroupKind(), "state-0", nil)
-	missing    = &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "state-0"}}
+	missing    = &coordinationv1.Lease{Name: "state-0"}
 )
 
 func chartSecret() Owner {
-	return Owner{Kind: "Secret", ObjectMeta: metav1.ObjectMeta{
+	return Owner{Kind: "Secret",
 		Namespace:   "coast",
 		Name:        "state",
 		UID:         "uid",
 		Labels:      map[string]string{"app.kubernetes.io/instance": "app", "tombolo.dev/pool": "burst", "helm.sh/chart": "tombolo-0.4.0"},
-		Annotations: map[string]string{annotationRelease: "shore", "argocd.argoproj.io/tracking-id": "app:/Secret:coast/state"},
-	}}
+		Annotations: map[string]string{annotationRelease: "shore", "argocd.argoproj.io/tracking-id": "app:/Secret:coast/state"}}
 }
 
 func TestCreatedLeaseHasOnlyStableMetadata(t *testing.T) {

@@ -16,7 +16,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
@@ -124,7 +123,7 @@ func (m *machine) pods() (out []*v1.Pod) {
 	for _, l := range m.loads {
 		request := *resource.NewQuantity(l.request*mi, resource.BinarySI)
 		out = append(out, &v1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Name: l.name, UID: types.UID(l.name)},
+			Name: l.name, UID: types.UID(l.name),
 			Spec: v1.PodSpec{Priority: &l.priority, TerminationGracePeriodSeconds: new(int64(30)), Containers: []v1.Container{{
 				Name: "main", Resources: v1.ResourceRequirements{Requests: v1.ResourceList{v1.ResourceMemory: request, v1.ResourceEphemeralStorage: request}},
 			}}},

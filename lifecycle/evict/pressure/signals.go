@@ -92,7 +92,7 @@ func sharedFilesystem(f *host.Facts) bool {
 }
 
 func reserved(p *evict.Policy, name v1.ResourceName) *resource.Quantity {
-	sum := p.SystemReserved[name].DeepCopy()
+	sum := p.SystemReserved[name]
 	sum.Add(p.KubeReserved[name])
 	return &sum
 }

@@ -46,10 +46,10 @@ type Tracker struct {
 func NewTracker(p *evict.Policy) *Tracker {
 	t := &Tracker{transition: p.TransitionPeriod}
 	for _, threshold := range p.Thresholds {
-		t.states = append(t.states, thresholdState{Breach: Breach{Threshold: threshold}})
+		t.states = append(t.states, thresholdState{Threshold: threshold})
 		if threshold.Signal == evict.MemoryAvailable && threshold.GracePeriod == 0 && !reserved(p, v1.ResourceMemory).IsZero() {
 			threshold.Signal = evict.AllocatableMemoryAvailable
-			t.states = append(t.states, thresholdState{Breach: Breach{Threshold: threshold}})
+			t.states = append(t.states, thresholdState{Threshold: threshold})
 		}
 	}
 	return t

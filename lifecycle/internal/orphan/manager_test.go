@@ -11,7 +11,6 @@ import (
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/lifecycle/pleg"
@@ -39,7 +38,7 @@ func TestRetryDue(t *testing.T) {
 }
 
 func TestReplaces(t *testing.T) {
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "new", Namespace: "ns", Name: "p"}}
+	pod := &v1.Pod{UID: "new", Namespace: "ns", Name: "p"}
 	for _, tt := range []struct {
 		name   string
 		change func(*pleg.PodRecord)
@@ -68,8 +67,8 @@ func TestConfirmDeleted(t *testing.T) {
 		deleted, delayed bool
 	}{
 		{name: "not found", err: errdefs.ErrNotFound, deleted: true},
-		{name: "recreated with another UID", live: &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "b"}}, deleted: true},
-		{name: "still exists", live: &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "a"}}},
+		{name: "recreated with another UID", live: &v1.Pod{UID: "b"}, deleted: true},
+		{name: "still exists", live: &v1.Pod{UID: "a"}},
 		{name: "API server unavailable", err: errdefs.ErrUnavailable, delayed: true},
 	} {
 		m := New(Options{

@@ -13,7 +13,7 @@ import (
 )
 
 func newPod(uid types.UID, namespace string, created int64, deleted bool) *v1.Pod {
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: uid, Namespace: namespace, Name: "p", CreationTimestamp: metav1.Unix(created, 0)}}
+	pod := &v1.Pod{UID: uid, Namespace: namespace, Name: "p", CreationTimestamp: metav1.Unix(created, 0)}
 	if deleted {
 		pod.DeletionTimestamp = &pod.CreationTimestamp
 	}

@@ -82,7 +82,7 @@ func (c *cell) run(ctx context.Context, awaitOthers func()) error {
 // addControlPlaneNode adds a Node that takes no Job. Without any Node, the scheduler reports an error for a PodGroup, and does not mark
 // its pods as unschedulable.
 func (c *cell) addControlPlaneNode(ctx context.Context) error {
-	node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "control-plane"}}
+	node := &v1.Node{Name: "control-plane"}
 	node.Spec.Taints = []v1.Taint{{Key: "node-role.kubernetes.io/control-plane", Effect: v1.TaintEffectNoSchedule}}
 	_, err := c.client.CoreV1().Nodes().Create(ctx, node, metav1.CreateOptions{})
 	return err
@@ -150,7 +150,7 @@ func (c *cell) createJob(ctx context.Context, index int, j job) error {
 		v1.ResourceMemory: *resource.NewQuantity(int64(j.milliCPU)*2<<20, resource.BinarySI),
 	}
 	template := v1.PodTemplateSpec{
-		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{labelJob: strconv.Itoa(index)}},
+		Labels: map[string]string{labelJob: strconv.Itoa(index)},
 		Spec: v1.PodSpec{
 			RestartPolicy: v1.RestartPolicyNever,
 			Tolerations:   []v1.Toleration{{Key: providerTaint.Key, Operator: v1.TolerationOpExists}},

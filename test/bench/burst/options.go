@@ -74,7 +74,7 @@ func (o options) cells() (cells []*cell) {
 				if side == sidePeer {
 					side = w.peer
 				}
-				c := &cell{result: result{Trace: w.name, Seed: seed, Side: side}, trace: w.trace(seed), binary: o.tombolo}
+				c := &cell{Trace: w.name, Seed: seed, Side: side, trace: w.trace(seed), binary: o.tombolo}
 				if !slices.ContainsFunc(cells, func(other *cell) bool { return other.String() == c.String() }) {
 					cells = append(cells, c)
 				}

@@ -88,7 +88,7 @@ func (c *cell) startTombolo(ctx context.Context) error {
 func (c *cell) createPool(ctx context.Context, store *poolstore.Store, address string) error {
 	core, leases, create := c.client.CoreV1(), c.client.CoordinationV1().Leases(poolSecret.Namespace), metav1.CreateOptions{}
 	state := metav1.ObjectMeta{Name: poolSecret.Name + inventory.ObjectSuffix}
-	_, secretErr := core.Secrets(poolSecret.Namespace).Create(ctx, &v1.Secret{ObjectMeta: metav1.ObjectMeta{Name: poolSecret.Name}}, create)
+	_, secretErr := core.Secrets(poolSecret.Namespace).Create(ctx, &v1.Secret{Name: poolSecret.Name}, create)
 	_, stateErr := core.ConfigMaps(poolSecret.Namespace).Create(ctx, &v1.ConfigMap{ObjectMeta: state}, create)
 	_, leaseErr := leases.Create(ctx, &coordinationv1.Lease{ObjectMeta: state}, create)
 	_, caErr := store.EnsureCA(ctx, poolName)
@@ -96,7 +96,7 @@ func (c *cell) createPool(ctx context.Context, store *poolstore.Store, address s
 		return err
 	}
 	for index := range maxMachines {
-		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: poolstore.NodeName(poolSecret.Name, index)}}
+		lease := &coordinationv1.Lease{Name: poolstore.NodeName(poolSecret.Name, index)}
 		if _, err := leases.Create(ctx, lease, create); err != nil {
 			return err
 		}

@@ -129,7 +129,7 @@ func (o *options) measure(ctx context.Context, out io.Writer) (err error) {
 // startServer runs the server in a pod on the host, and returns the pod's IP.
 func startServer(ctx context.Context, cluster *testbed.Cluster, program string) (string, error) {
 	pods := cluster.Client().CoreV1().Pods(metav1.NamespaceDefault)
-	pod, err := pods.Create(ctx, &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: serverCommand}, Spec: v1.PodSpec{
+	pod, err := pods.Create(ctx, &v1.Pod{Name: serverCommand, Spec: v1.PodSpec{
 		NodeName: serverNode,
 		Containers: []v1.Container{{
 			Name: serverCommand, Image: images.Busybox, ImagePullPolicy: v1.PullIfNotPresent, Command: []string{"/program", serverCommand},
@@ -141,7 +141,7 @@ func startServer(ctx context.Context, cluster *testbed.Cluster, program string) 
 				}, {ContainerPort: directPort, HostPort: directPort, Protocol: v1.ProtocolUDP},
 			},
 		}},
-		Volumes: []v1.Volume{{Name: "program", VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: program}}}},
+		Volumes: []v1.Volume{{Name: "program", HostPath: &v1.HostPathVolumeSource{Path: program}}},
 	}}, metav1.CreateOptions{})
 	if err != nil {
 		return "", err

@@ -15,7 +15,6 @@ import (
 	"golang.org/x/sys/unix"
 	v1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
@@ -99,12 +98,12 @@ func serveBackend(ctx context.Context, t *traffic) error {
 // clusterState describes the Service as the API server would.
 func clusterState() services.Input {
 	service := &v1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "kube-dns"},
-		Spec:       v1.ServiceSpec{ClusterIP: clusterIP, ClusterIPs: []string{clusterIP}},
+		Namespace: "kube-system", Name: "kube-dns",
+		Spec: v1.ServiceSpec{ClusterIP: clusterIP, ClusterIPs: []string{clusterIP}},
 	}
 	slice := &discoveryv1.EndpointSlice{
-		ObjectMeta: metav1.ObjectMeta{Namespace: service.Namespace, Labels: map[string]string{discoveryv1.LabelServiceName: service.Name}},
-		Endpoints:  []discoveryv1.Endpoint{{Addresses: []string{backendIP}}},
+		Namespace: service.Namespace, Labels: map[string]string{discoveryv1.LabelServiceName: service.Name},
+		Endpoints: []discoveryv1.Endpoint{{Addresses: []string{backendIP}}},
 	}
 	for _, port := range []int32{dnsPort, echoPort, sourcePort, sinkPort, idlePort} {
 		name, protocol := strconv.Itoa(int(port)), v1.ProtocolTCP

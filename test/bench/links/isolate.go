@@ -65,7 +65,7 @@ func prepareNamespaces() error {
 	if err := errors.Join(unix.Mount("proc", "/proc", "proc", 0, ""), unix.Mount("tmpfs", "/run", "tmpfs", 0, "")); err != nil {
 		return err
 	}
-	loopback := &netlink.Device{LinkAttrs: netlink.LinkAttrs{Index: 1}}
+	loopback := &netlink.Device{Index: 1}
 	return errors.Join(
 		os.Mkdir("/run/sshd", 0o755), os.MkdirAll(binDir, 0o755), router.SetLoopbackUp(),
 		netlink.AddrAdd(loopback, &netlink.Addr{IPNet: router.IPNet(router.Single(netip.MustParseAddr(backendIP)))}),

@@ -75,8 +75,8 @@ func (r *rig) createServices(ctx context.Context, count int) (names []string, er
 	var clusterIPs []string
 	for range count {
 		service, err := r.cluster.Client().CoreV1().Services(metav1.NamespaceDefault).Create(ctx, &v1.Service{
-			ObjectMeta: metav1.ObjectMeta{GenerateName: "web-"},
-			Spec:       v1.ServiceSpec{Selector: map[string]string{"app": backendName}, Ports: []v1.ServicePort{{Port: serverPort}}},
+			GenerateName: "web-",
+			Spec:         v1.ServiceSpec{Selector: map[string]string{"app": backendName}, Ports: []v1.ServicePort{{Port: serverPort}}},
 		}, metav1.CreateOptions{})
 		if err != nil {
 			return nil, err

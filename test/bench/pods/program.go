@@ -62,11 +62,11 @@ func (p Program) StartContainer(ctx context.Context, name, node string, host *te
 	c.VolumeMounts = []v1.VolumeMount{{Name: "program", MountPath: pathInPod}}
 	pods := p.cluster.Client().CoreV1().Pods(metav1.NamespaceDefault)
 	object, err := pods.Create(ctx, &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{appLabel: name}},
+		Name: name, Labels: map[string]string{appLabel: name},
 		Spec: v1.PodSpec{
 			NodeName:   node,
 			Containers: []v1.Container{c},
-			Volumes:    []v1.Volume{{Name: "program", VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: p.Path}}}},
+			Volumes:    []v1.Volume{{Name: "program", HostPath: &v1.HostPathVolumeSource{Path: p.Path}}},
 		},
 	}, metav1.CreateOptions{})
 	if err != nil {

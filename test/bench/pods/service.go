@@ -16,8 +16,8 @@ import (
 // CreateService creates a Service for the pod of the same name, and returns its ClusterIP.
 func CreateService(ctx context.Context, cluster *testbed.Cluster, name string, ports ...v1.ServicePort) (string, error) {
 	service, err := cluster.Client().CoreV1().Services(metav1.NamespaceDefault).Create(ctx, &v1.Service{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Spec:       v1.ServiceSpec{Selector: map[string]string{appLabel: name}, Ports: ports},
+		Name: name,
+		Spec: v1.ServiceSpec{Selector: map[string]string{appLabel: name}, Ports: ports},
 	}, metav1.CreateOptions{})
 	if err != nil {
 		return "", fmt.Errorf("creating the Service %s: %w", name, err)

@@ -132,7 +132,7 @@ var pulledIn = regexp.MustCompile(`^Successfully pulled image \S+ in (\S+) `)
 // pullViaCluster returns the duration in a pod's Pulled event. The host has no credentials for a direct pull.
 func (r *rig) pullViaCluster(ctx context.Context) (took time.Duration, _ error) {
 	core := r.cluster.Client().CoreV1()
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "pull"}, Spec: v1.PodSpec{
+	pod := &v1.Pod{Name: "pull", Spec: v1.PodSpec{
 		NodeName:                     r.host.Node(),
 		HostNetwork:                  true,
 		AutomountServiceAccountToken: new(false),

@@ -37,7 +37,7 @@ func (s *site) daemonSet(image string) *appsv1.DaemonSet {
 	labels := map[string]string{"app": s.name}
 	beats := &v1.HostPathVolumeSource{Path: s.beatFile(), Type: new(v1.HostPathFileOrCreate)}
 	return &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: s.name, Namespace: metav1.NamespaceDefault},
+		Name: s.name, Namespace: metav1.NamespaceDefault,
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: v1.PodTemplateSpec{
@@ -45,7 +45,7 @@ func (s *site) daemonSet(image string) *appsv1.DaemonSet {
 				Spec: v1.PodSpec{
 					NodeSelector: map[string]string{v1.LabelHostname: s.node},
 					Tolerations:  []v1.Toleration{{Key: "virtual-kubelet.io/provider", Operator: v1.TolerationOpExists}},
-					Volumes:      []v1.Volume{{Name: "beats", VolumeSource: v1.VolumeSource{HostPath: beats}}},
+					Volumes:      []v1.Volume{{Name: "beats", HostPath: beats}},
 					Containers: []v1.Container{{
 						Name:         "main",
 						Image:        image,

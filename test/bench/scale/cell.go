@@ -136,7 +136,7 @@ func (c *cell) installChart(ctx context.Context) error {
 	if err := c.configure(cellHosts, c.balancer.Address()); err != nil {
 		return err
 	}
-	cidr := &networkingv1.ServiceCIDR{ObjectMeta: metav1.ObjectMeta{Name: "population"}}
+	cidr := &networkingv1.ServiceCIDR{Name: "population"}
 	cidr.Spec.CIDRs = []string{serviceCIDR}
 	if _, err := c.cluster.Client().NetworkingV1().ServiceCIDRs().Create(ctx, cidr, metav1.CreateOptions{}); err != nil {
 		return err
@@ -208,7 +208,7 @@ func (c *cell) startServer(ctx context.Context) error {
 
 func (c *cell) createPod(ctx context.Context, name, node string, command ...string) error {
 	_, err := c.cluster.Client().CoreV1().Pods(metav1.NamespaceDefault).Create(ctx, &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{nameLabel: name, managerLabel: manager}},
+		Name: name, Labels: map[string]string{nameLabel: name, managerLabel: manager},
 		Spec: v1.PodSpec{
 			NodeName:           node,
 			EnableServiceLinks: ptr.To(false),

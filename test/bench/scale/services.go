@@ -44,7 +44,7 @@ func endpointAddress(n int) string {
 // createService creates a Service whose endpoints look like pods on ordinary nodes.
 func createService(ctx context.Context, client kubernetes.Interface, i int) error {
 	name := serviceName(i)
-	service := &v1.Service{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1.ServiceSpec{Ports: []v1.ServicePort{{Name: "http", Port: 80}}}}
+	service := &v1.Service{Name: name, Spec: v1.ServiceSpec{Ports: []v1.ServicePort{{Name: "http", Port: 80}}}}
 	if (i+1)%clusterIPEvery != 0 {
 		service.Spec.ClusterIP = v1.ClusterIPNone
 	}
@@ -52,7 +52,7 @@ func createService(ctx context.Context, client kubernetes.Interface, i int) erro
 		return err
 	}
 	slice := &discoveryv1.EndpointSlice{
-		ObjectMeta:  metav1.ObjectMeta{Name: name, Labels: map[string]string{discoveryv1.LabelServiceName: name}},
+		Name: name, Labels: map[string]string{discoveryv1.LabelServiceName: name},
 		AddressType: discoveryv1.AddressTypeIPv4, Ports: []discoveryv1.EndpointPort{{Name: ptr.To("http"), Port: ptr.To[int32](8080)}},
 	}
 	for j := range endpointsPerService {

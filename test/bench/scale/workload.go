@@ -23,8 +23,8 @@ func runPods(ctx context.Context, client kubernetes.Interface, hosts []*fleet.Ho
 	for i := range count {
 		for _, h := range hosts {
 			pod, err := pods.Create(ctx, &v1.Pod{
-				ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("%s-%d", h.Name(), i)},
-				Spec:       v1.PodSpec{NodeName: h.Node(), Containers: []v1.Container{{Name: "main", Image: images.Busybox}}},
+				Name: fmt.Sprintf("%s-%d", h.Name(), i),
+				Spec: v1.PodSpec{NodeName: h.Node(), Containers: []v1.Container{{Name: "main", Image: images.Busybox}}},
 			}, metav1.CreateOptions{})
 			if err != nil {
 				return err

@@ -32,8 +32,8 @@ func (s *site) startPods(ctx context.Context) error {
 	core := s.cluster.Client().CoreV1()
 	meta := metav1.ObjectMeta{GenerateName: "web-", Labels: map[string]string{"app": "web"}}
 	service := &v1.Service{
-		ObjectMeta: metav1.ObjectMeta{Name: serviceName},
-		Spec:       v1.ServiceSpec{Selector: meta.Labels, Ports: []v1.ServicePort{{Port: httpPort}}},
+		Name: serviceName,
+		Spec: v1.ServiceSpec{Selector: meta.Labels, Ports: []v1.ServicePort{{Port: httpPort}}},
 	}
 	if _, err := core.Services(metav1.NamespaceDefault).Create(ctx, service, metav1.CreateOptions{}); err != nil {
 		return err
@@ -57,7 +57,7 @@ func (s *site) startPods(ctx context.Context) error {
 // podSpec returns a web server with probes at the default period. Its volume is the one that the API server would add, except for the
 // token's lifetime.
 func podSpec(node string) v1.PodSpec {
-	probe := &v1.Probe{TimeoutSeconds: 5, ProbeHandler: v1.ProbeHandler{HTTPGet: &v1.HTTPGetAction{Port: intstr.FromInt32(httpPort)}}}
+	probe := &v1.Probe{TimeoutSeconds: 5, HTTPGet: &v1.HTTPGetAction{Port: intstr.FromInt32(httpPort)}}
 	namespace := v1.DownwardAPIVolumeFile{Path: "namespace", FieldRef: &v1.ObjectFieldSelector{FieldPath: "metadata.namespace"}}
 	return v1.PodSpec{
 		NodeName: node,
@@ -66,20 +66,20 @@ func podSpec(node string) v1.PodSpec {
 			Command:      []string{"sh", "-c", fmt.Sprintf("mkdir /www; echo ok > /www/index.html; exec httpd -f -p %d -h /www", httpPort)},
 			VolumeMounts: []v1.VolumeMount{{Name: "api", MountPath: "/var/run/secrets/kubernetes.io/serviceaccount"}},
 		}},
-		Volumes: []v1.Volume{{Name: "api", VolumeSource: v1.VolumeSource{Projected: &v1.ProjectedVolumeSource{
+		Volumes: []v1.Volume{{Name: "api", Projected: &v1.ProjectedVolumeSource{
 			Sources: []v1.VolumeProjection{
 				{ServiceAccountToken: &v1.ServiceAccountTokenProjection{Path: "token", ExpirationSeconds: new(int64(tokenLifetime.Seconds()))}},
-				{ConfigMap: &v1.ConfigMapProjection{LocalObjectReference: v1.LocalObjectReference{Name: "kube-root-ca.crt"}}},
+				{ConfigMap: &v1.ConfigMapProjection{Name: "kube-root-ca.crt"}},
 				{DownwardAPI: &v1.DownwardAPIProjection{Items: []v1.DownwardAPIVolumeFile{namespace}}},
 			},
-		}}}},
+		}}},
 	}
 }
 
 // addRemoteBackend gives the pods' Service an endpoint that is not on the host. Nothing connects to it.
 func (s *site) addRemoteBackend(ctx context.Context, address netip.Addr) error {
 	_, err := s.cluster.Client().DiscoveryV1().EndpointSlices(metav1.NamespaceDefault).Create(ctx, &discoveryv1.EndpointSlice{
-		ObjectMeta:  metav1.ObjectMeta{Name: "remote", Labels: map[string]string{discoveryv1.LabelServiceName: serviceName}},
+		Name: "remote", Labels: map[string]string{discoveryv1.LabelServiceName: serviceName},
 		AddressType: discoveryv1.AddressTypeIPv4,
 		Endpoints:   []discoveryv1.Endpoint{{Addresses: []string{address.String()}}},
 		Ports:       []discoveryv1.EndpointPort{{Port: new(int32(httpPort))}},

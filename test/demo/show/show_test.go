@@ -25,7 +25,7 @@ case $* in *jsonpath*) head -n 1 responses; tail -n +2 responses >rest; mv rest 
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &demo{Setup: Setup{Shell: Shell{Command: exec.CommandContext, Env: []string{"PATH=" + dir + ":" + os.Getenv("PATH")}}}}
+	d := &demo{Command: exec.CommandContext, Env: []string{"PATH=" + dir + ":" + os.Getenv("PATH")}}
 	ctx, cancel := context.WithTimeout(t.Context(), stepTimeout)
 	defer cancel()
 	steps := d.steps()

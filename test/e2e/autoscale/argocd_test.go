@@ -23,7 +23,7 @@ func TestRemovalUnderArgoCD(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	p := prepareScaledRelease(t, 2, "--set", "pools[0].size=2,gateway.enabled=false")
-	a := application{p, &testpool.KubectlPlugin{Fleet: testpool.Fleet{Cluster: p.Env.Cluster}, Bin: framework.KubectlPluginDir(t)}}
+	a := application{p, &testpool.KubectlPlugin{Cluster: p.Env.Cluster, Bin: framework.KubectlPluginDir(t)}}
 	job := p.release.FullName() + "--uninstall"
 	a.sync()
 	p.createImpatientDeployment(1, framework.BurstDeployment(t).Spec.Template.Spec.Tolerations...)

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/poll"
@@ -94,7 +93,7 @@ func labelNamespace(t *testing.T, env *framework.Environment, name string) {
 func awaitBurstPolicy(t *testing.T, env *framework.Environment, namespace string) {
 	t.Helper()
 	poll.Eventually(t, framework.Timeout, "the burst policy is in effect", func() error {
-		got, err := admittedPlacement(t.Context(), env, &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace}})
+		got, err := admittedPlacement(t.Context(), env, &v1.Pod{Namespace: namespace})
 		if err == nil && got.Affinity == nil {
 			return poll.ErrNotYet
 		}

@@ -195,10 +195,10 @@ func (p *scaledPool) createMovableDeployment(name string, replicas int32, edit .
 	pod.Spec.NodeSelector, pod.Spec.Tolerations = nil, nil
 	pod.Annotations = map[string]string{"cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes": "marks"}
 	pod.Spec.Containers[0].ReadinessProbe = &v1.Probe{
-		PeriodSeconds: 1, TimeoutSeconds: 10, ProbeHandler: v1.ProbeHandler{TCPSocket: &v1.TCPSocketAction{Port: intstr.FromInt32(testnet.BackendPort)}},
+		PeriodSeconds: 1, TimeoutSeconds: 10, TCPSocket: &v1.TCPSocketAction{Port: intstr.FromInt32(testnet.BackendPort)},
 	}
 	_, err := p.Client().AppsV1().Deployments(p.Namespace).Create(p.Context(), &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: appsv1.DeploymentSpec{
 			Replicas: &replicas, Selector: testnet.GroupSelector(name),
 			Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels, Annotations: pod.Annotations}, Spec: pod.Spec},
@@ -216,7 +216,7 @@ func (p *scaledPool) createLogShipper() {
 	pod.Spec.Tolerations = []v1.Toleration{{Key: "virtual-kubelet.io/provider", Operator: v1.TolerationOpExists}}
 	pod.Annotations = map[string]string{"cluster-autoscaler.kubernetes.io/enable-ds-eviction": "true"}
 	_, err := p.Client().AppsV1().DaemonSets(p.Namespace).Create(p.Context(), &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: "shipper"},
+		Name: "shipper",
 		Spec: appsv1.DaemonSetSpec{
 			Selector: testnet.GroupSelector("shipper"),
 			Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels, Annotations: pod.Annotations}, Spec: pod.Spec},

@@ -75,7 +75,7 @@ func (p *scaledPool) createDaemonSet(pod *v1.Pod) {
 	p.Helper()
 	pod.Spec.RestartPolicy = v1.RestartPolicyAlways
 	_, err := p.Client().AppsV1().DaemonSets(p.Namespace).Create(p.Context(), &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: pod.Name},
+		Name: pod.Name,
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: pod.Labels},
 			Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels}, Spec: pod.Spec},

@@ -52,7 +52,7 @@ func TestAutoscalerServesAGangAndALeavingJob(t *testing.T) {
 		for _, event := range []string{"create", "condition=Ready"} {
 			p.Kubectl("wait", "node/"+node, "--for="+event, "--timeout="+framework.Timeout.String())
 		}
-		binding := &v1.Binding{ObjectMeta: metav1.ObjectMeta{Name: pod.Name}, Target: v1.ObjectReference{Name: node}}
+		binding := &v1.Binding{Name: pod.Name, Target: v1.ObjectReference{Name: node}}
 		framework.Must(t, pods.Bind(t.Context(), binding, metav1.CreateOptions{}))
 		p.AwaitPodReady(pod)
 	}
@@ -98,8 +98,8 @@ func (p *scaledPool) createSavingJob(name string) {
 	pod.Spec.RestartPolicy = v1.RestartPolicyNever
 	pod.Spec.TerminationGracePeriodSeconds = new(int64(600))
 	_, err := p.Client().BatchV1().Jobs(p.Namespace).Create(p.Context(), &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Spec:       batchv1.JobSpec{PodReplacementPolicy: new(batchv1.Failed), Template: v1.PodTemplateSpec{Spec: pod.Spec}},
+		Name: name,
+		Spec: batchv1.JobSpec{PodReplacementPolicy: new(batchv1.Failed), Template: v1.PodTemplateSpec{Spec: pod.Spec}},
 	}, metav1.CreateOptions{})
 	framework.Must(p.T, err)
 }

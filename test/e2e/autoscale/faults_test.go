@@ -29,7 +29,7 @@ func TestAutoscalerDeletesABrokenMachineButNoneInAnOutage(t *testing.T) {
 	t.Parallel()
 	const replicas = 2
 	p := installScaledPool(t)
-	plugin := &testpool.KubectlPlugin{Fleet: testpool.Fleet{Cluster: p.Env.Cluster}, Bin: framework.KubectlPluginDir(t)}
+	plugin := &testpool.KubectlPlugin{Cluster: p.Env.Cluster, Bin: framework.KubectlPluginDir(t)}
 	awaitReasons := func(text string) {
 		t.Helper()
 		poll.Eventually(t, framework.Timeout, "machines with the reason "+text, func() error {
@@ -117,7 +117,7 @@ func (p *scaledPool) createLocalClaim(name, node string) {
 	modes := []v1.PersistentVolumeAccessMode{v1.ReadWriteOnce}
 	onNode := []v1.NodeSelectorRequirement{{Key: v1.LabelHostname, Operator: v1.NodeSelectorOpIn, Values: []string{node}}}
 	_, err := p.Client().CoreV1().PersistentVolumes().Create(p.Context(), &v1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: v1.PersistentVolumeSpec{
 			Capacity:               size,
 			AccessModes:            modes,
@@ -127,8 +127,8 @@ func (p *scaledPool) createLocalClaim(name, node string) {
 	}, metav1.CreateOptions{})
 	framework.Must(p.T, err)
 	_, err = p.Client().CoreV1().PersistentVolumeClaims(p.Namespace).Create(p.Context(), &v1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Spec:       v1.PersistentVolumeClaimSpec{AccessModes: modes, VolumeName: name, Resources: v1.VolumeResourceRequirements{Requests: size}},
+		Name: name,
+		Spec: v1.PersistentVolumeClaimSpec{AccessModes: modes, VolumeName: name, Resources: v1.VolumeResourceRequirements{Requests: size}},
 	}, metav1.CreateOptions{})
 	framework.Must(p.T, err)
 	p.Kubectl("wait", "pvc/"+name, "--for=jsonpath={.status.phase}=Bound", "--timeout="+framework.Timeout.String())
@@ -166,7 +166,7 @@ func (p *scaledPool) createImpatientDeployment(replicas int32, tolerations ...v1
 			v1.Toleration{Key: key, Operator: v1.TolerationOpExists, Effect: v1.TaintEffectNoExecute, TolerationSeconds: new(int64(5))})
 	}
 	_, err := p.Client().AppsV1().Deployments(p.Namespace).Create(p.Context(), &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Name: "web"},
+		Name: "web",
 		Spec: appsv1.DeploymentSpec{
 			Replicas: &replicas,
 			Selector: &metav1.LabelSelector{MatchLabels: pod.Labels},

@@ -62,7 +62,7 @@ func TestAutoscalerStartsOnlyUsefulMachines(t *testing.T) {
 
 	t.Log("A pod with a missing StorageClass and an expendable pod start no machine.")
 	_, err := core.PersistentVolumeClaims(p.Namespace).Create(ctx, &v1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Name: "data"},
+		Name: "data",
 		Spec: v1.PersistentVolumeClaimSpec{
 			StorageClassName: new("typo"),
 			AccessModes:      []v1.PersistentVolumeAccessMode{v1.ReadWriteOnce},
@@ -71,11 +71,10 @@ func TestAutoscalerStartsOnlyUsefulMachines(t *testing.T) {
 	}, metav1.CreateOptions{})
 	framework.Must(t, err)
 	db := burstPod(p.Fixture, "db", "1Ti")
-	db.Spec.Volumes = append(db.Spec.Volumes, v1.Volume{Name: "data", VolumeSource: v1.VolumeSource{
-		PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "data"},
-	}})
+	db.Spec.Volumes = append(db.Spec.Volumes, v1.Volume{Name: "data",
+		PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "data"}})
 	classes := p.Client().SchedulingV1().PriorityClasses()
-	_, err = classes.Create(ctx, &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: p.Namespace}, Value: -100}, metav1.CreateOptions{})
+	_, err = classes.Create(ctx, &schedulingv1.PriorityClass{Name: p.Namespace, Value: -100}, metav1.CreateOptions{})
 	framework.Must(t, err)
 	t.Cleanup(func() { _ = classes.Delete(context.Background(), p.Namespace, metav1.DeleteOptions{}) })
 	p.AwaitEvent(p.CreatePod(db), "NotTriggerScaleUp", "StorageClass typo")
@@ -85,7 +84,7 @@ func TestAutoscalerStartsOnlyUsefulMachines(t *testing.T) {
 
 	t.Log("A DaemonSet's request from a LimitRange leaves no room for a pod.")
 	_, err = core.LimitRanges(p.Namespace).Create(ctx, &v1.LimitRange{
-		ObjectMeta: metav1.ObjectMeta{Name: "defaults"},
+		Name: "defaults",
 		Spec: v1.LimitRangeSpec{Limits: []v1.LimitRangeItem{{
 			Type: v1.LimitTypeContainer, DefaultRequest: v1.ResourceList{v1.ResourceMemory: resource.MustParse("30Ti")},
 		}}},

@@ -117,7 +117,7 @@ func (p *scaledPool) installSamplePlugin() {
 	const sockets = "/var/lib/kubelet/device-plugins"
 	spec := v1.PodSpec{
 		NodeSelector: map[string]string{"nvidia.com/gpu.present": "true"},
-		Volumes:      []v1.Volume{{Name: "sockets", VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: sockets}}}},
+		Volumes:      []v1.Volume{{Name: "sockets", HostPath: &v1.HostPathVolumeSource{Path: sockets}}},
 		Containers: []v1.Container{{
 			Name:         "plugin",
 			Image:        images.SampleDevicePlugin,
@@ -127,7 +127,7 @@ func (p *scaledPool) installSamplePlugin() {
 	framework.Must(p.T, yaml.UnmarshalStrict([]byte(inputs[1]), &spec))
 	labels := map[string]string{"app": "sample-device-plugin"}
 	_, err = p.Client().AppsV1().DaemonSets(p.Namespace).Create(p.Context(), &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: "sample-device-plugin"},
+		Name: "sample-device-plugin",
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: spec},

@@ -62,7 +62,7 @@ type placementCase struct{ metadata, spec, want string }
 
 func (c placementCase) pod(t *testing.T, namespace string) *v1.Pod {
 	t.Helper()
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace}}
+	pod := &v1.Pod{Namespace: namespace}
 	framework.Must(t, yaml.UnmarshalStrict([]byte(c.metadata), &pod.ObjectMeta))
 	framework.Must(t, yaml.UnmarshalStrict([]byte(c.spec), &pod.Spec))
 	return pod

@@ -40,7 +40,7 @@ func TestPrunedReleaseLeavesNoMachineUnnamed(t *testing.T) {
 	t.Parallel()
 	const replicas = 2
 	p := prepareScaledRelease(t, replicas, "--set", "pools[0].size=2,pools[0].autoscale.joinTimeout=2m,gateway.enabled=false")
-	a := application{p, &testpool.KubectlPlugin{Fleet: testpool.Fleet{Cluster: p.Env.Cluster}, Bin: framework.KubectlPluginDir(t)}}
+	a := application{p, &testpool.KubectlPlugin{Cluster: p.Env.Cluster, Bin: framework.KubectlPluginDir(t)}}
 	a.sync()
 	p.createImpatientDeployment(replicas, framework.BurstDeployment(t).Spec.Template.Spec.Tolerations...)
 	p.awaitSize(replicas)

@@ -73,7 +73,7 @@ func (p *scaledPool) requireOnlyOwnPodsEvictable(own *v1.Pod) {
 	autoscaler := kubernetes.NewForConfigOrDie(config)
 	evictWith := func(client kubernetes.Interface, pod string, labels map[string]string, uid *types.UID) error {
 		return client.CoreV1().Pods(p.Namespace).EvictV1(p.Context(), &policyv1.Eviction{
-			ObjectMeta:    metav1.ObjectMeta{Namespace: p.Namespace, Name: pod, Labels: labels},
+			Namespace: p.Namespace, Name: pod, Labels: labels,
 			DeleteOptions: &metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}, Preconditions: &metav1.Preconditions{UID: uid}},
 		})
 	}

@@ -123,7 +123,7 @@ func (p *scaledPool) requireScaleIsBounded(size int32) {
 	config.Impersonate.UserName = account
 	sets := kubernetes.NewForConfigOrDie(config).AppsV1().StatefulSets(p.release.Namespace)
 	for replicas, allowed := range map[int32]bool{0: false, 1: false, size: true, size + 1: false} {
-		scale := &autoscalingv1.Scale{ObjectMeta: metav1.ObjectMeta{Name: p.poolObject()}, Spec: autoscalingv1.ScaleSpec{Replicas: replicas}}
+		scale := &autoscalingv1.Scale{Name: p.poolObject(), Spec: autoscalingv1.ScaleSpec{Replicas: replicas}}
 		_, err := sets.UpdateScale(p.Context(), scale.Name, scale, metav1.UpdateOptions{DryRun: []string{metav1.DryRunAll}})
 		if allowed && err != nil || !allowed && !apierrors.IsForbidden(err) {
 			p.Errorf("the autoscaler's request for %d replicas returns %v", replicas, err)
@@ -169,7 +169,7 @@ func (p *scaledPool) toleratingPod(name string) *v1.Pod {
 func (p *scaledPool) createDeployment(template *v1.Pod, replicas int32) {
 	p.Helper()
 	_, err := p.Client().AppsV1().Deployments(p.Namespace).Create(p.Context(), &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Name: template.Name},
+		Name: template.Name,
 		Spec: appsv1.DeploymentSpec{
 			Replicas: &replicas, Selector: &metav1.LabelSelector{MatchLabels: template.Labels},
 			Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: template.Labels}, Spec: template.Spec},

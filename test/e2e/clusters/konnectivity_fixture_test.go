@@ -117,7 +117,7 @@ func (c *konnectivityCluster) system(args ...string) string {
 func (c *konnectivityCluster) agentTemplate(workload, labelKey string) v1.PodTemplateSpec {
 	connected := v1.ProbeHandler{HTTPGet: &v1.HTTPGetAction{Path: "/readyz", Port: intstr.FromInt32(8093)}}
 	return v1.PodTemplateSpec{
-		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{workloadLabel: workload, labelKey: agent}},
+		Labels: map[string]string{workloadLabel: workload, labelKey: agent},
 		Spec: v1.PodSpec{
 			Tolerations:                   []v1.Toleration{{Operator: v1.TolerationOpExists}},
 			TerminationGracePeriodSeconds: new(int64(1)),
@@ -141,8 +141,8 @@ func selectWorkload(name string) *metav1.LabelSelector {
 func (c *konnectivityCluster) createDaemonSet(name string, template v1.PodTemplateSpec) {
 	c.Helper()
 	_, err := c.Client().AppsV1().DaemonSets(metav1.NamespaceSystem).Create(c.Context(), &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Spec:       appsv1.DaemonSetSpec{Selector: selectWorkload(name), Template: template},
+		Name: name,
+		Spec: appsv1.DaemonSetSpec{Selector: selectWorkload(name), Template: template},
 	}, metav1.CreateOptions{})
 	framework.Must(c.T, err)
 }

@@ -111,7 +111,7 @@ func startWebhook(f *framework.Fixture) (call func() error) {
 	f.Kubectl("create", "secret", "tls", "webhook", "--cert", cert, "--key", key)
 	f.AwaitPodReady(f.CreatePod(f.NewPod("webhook", "", func(p *v1.Pod) {
 		p.Labels = map[string]string{"app": "webhook"}
-		p.Spec.Volumes = []v1.Volume{{Name: "tls", VolumeSource: v1.VolumeSource{Secret: &v1.SecretVolumeSource{SecretName: "webhook"}}}}
+		p.Spec.Volumes = []v1.Volume{{Name: "tls", Secret: &v1.SecretVolumeSource{SecretName: "webhook"}}}
 		p.Spec.Containers = []v1.Container{{
 			Name:         "main",
 			Image:        images.Agnhost,
@@ -125,13 +125,13 @@ func startWebhook(f *framework.Fixture) (call func() error) {
 	labels := map[string]string{"example.com/checked": "true"}
 	service := &admissionv1.ServiceReference{Namespace: f.Namespace, Name: "webhook", Path: new("/always-allow-delay-5s")}
 	configuration := &admissionv1.ValidatingWebhookConfiguration{
-		ObjectMeta: metav1.ObjectMeta{Name: "webhook"},
+		Name: "webhook",
 		Webhooks: []admissionv1.ValidatingWebhook{{
 			Name:         "webhook.example.com",
 			ClientConfig: admissionv1.WebhookClientConfig{Service: service, CABundle: ca},
 			Rules: []admissionv1.RuleWithOperations{{
 				Operations: []admissionv1.OperationType{admissionv1.Create},
-				Rule:       admissionv1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"configmaps"}},
+				APIGroups:  []string{""}, APIVersions: []string{"v1"}, Resources: []string{"configmaps"},
 			}},
 			ObjectSelector:          &metav1.LabelSelector{MatchLabels: labels},
 			SideEffects:             new(admissionv1.SideEffectClassNone),
@@ -142,7 +142,7 @@ func startWebhook(f *framework.Fixture) (call func() error) {
 	_, err = f.Client().AdmissionregistrationV1().ValidatingWebhookConfigurations().Create(f.Context(), configuration, metav1.CreateOptions{})
 	framework.Must(f.T, err)
 	call = func() error {
-		object := &v1.ConfigMap{ObjectMeta: metav1.ObjectMeta{GenerateName: "checked-", Labels: labels}}
+		object := &v1.ConfigMap{GenerateName: "checked-", Labels: labels}
 		_, err := f.Client().CoreV1().ConfigMaps(f.Namespace).Create(f.Context(), object, metav1.CreateOptions{})
 		return err
 	}
@@ -207,8 +207,8 @@ func createDeployment(c *konnectivityCluster, name string, template v1.PodTempla
 		{MaxSkew: 2, TopologyKey: v1.LabelOSStable, WhenUnsatisfiable: v1.ScheduleAnyway, LabelSelector: selectWorkload(name)},
 	}
 	_, err := c.Client().AppsV1().Deployments(metav1.NamespaceSystem).Create(c.Context(), &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Spec:       appsv1.DeploymentSpec{Replicas: new(int32(2)), Selector: selectWorkload(name), Template: template},
+		Name: name,
+		Spec: appsv1.DeploymentSpec{Replicas: new(int32(2)), Selector: selectWorkload(name), Template: template},
 	}, metav1.CreateOptions{})
 	framework.Must(c.T, err)
 }

@@ -152,7 +152,7 @@ func simulateKindnet(c *kubeadmCluster) {
 	labels := map[string]string{"app": "kindnet"}
 	pod := c.NewPod("kindnet", "exec sleep 1d", framework.TolerateAllTaints, func(p *v1.Pod) { p.Spec.HostNetwork = true })
 	_, err := c.Client().AppsV1().DaemonSets(c.Namespace).Create(c.Context(), &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: "kindnet"},
+		Name: "kindnet",
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: pod.Spec},

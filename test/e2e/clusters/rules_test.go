@@ -121,7 +121,7 @@ func TestNodeNeverHasAnInternalIPBesideKindnet(t *testing.T) {
 	t.Parallel()
 	env := framework.SharedEnvironment(t)
 	api := env.Cluster.Client().CoreV1().Nodes()
-	machine := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "kind-worker"}, Spec: v1.NodeSpec{ProviderID: "kind://docker/kind/kind-worker"}}
+	machine := &v1.Node{Name: "kind-worker", Spec: v1.NodeSpec{ProviderID: "kind://docker/kind/kind-worker"}}
 	created, err := api.Create(t.Context(), machine, metav1.CreateOptions{})
 	framework.Must(t, err)
 	node := env.NewNode(t)

@@ -45,7 +45,7 @@ func TestTalosAdmitsTheGatewayOfItsCommand(t *testing.T) {
 		t.Fatalf("the release has %d DaemonSets, want only the gateway", len(list.Items))
 	}
 	gateway := list.Items[0]
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "gateway"}, Spec: gateway.Spec.Template.Spec}
+	pod := &v1.Pod{Name: "gateway", Spec: gateway.Spec.Template.Spec}
 	dryRun := metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}}
 	_, err = client.CoreV1().Pods(gateway.Namespace).Create(t.Context(), pod, dryRun)
 	framework.Must(t, err)

@@ -140,7 +140,7 @@ func joinSlot(pool *testpool.HelmPool, worker *framework.Fixture, slot int, host
 func (c outageCluster) startConfinedPod() {
 	f := c.edge.Fixture
 	_, err := f.Client().NetworkingV1().NetworkPolicies(f.Namespace).Create(c.Context(), &networkingv1.NetworkPolicy{
-		ObjectMeta: metav1.ObjectMeta{Name: "confined"},
+		Name: "confined",
 		Spec: networkingv1.NetworkPolicySpec{
 			PodSelector: *testnet.GroupSelector("confined"),
 			Egress:      []networkingv1.NetworkPolicyEgressRule{{To: []networkingv1.NetworkPolicyPeer{{PodSelector: testnet.GroupSelector("plain")}}}},

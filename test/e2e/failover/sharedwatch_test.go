@@ -89,7 +89,7 @@ func startWatchCluster(t *testing.T) *watchCluster {
 	c.host = joinSlot(c.HelmPool, c.worker, 0).Fixture
 	granted := &metav1.LabelSelector{MatchLabels: map[string]string{"access": "granted"}}
 	_, err := c.worker.Client().NetworkingV1().NetworkPolicies(c.worker.Namespace).Create(t.Context(), &networkingv1.NetworkPolicy{
-		ObjectMeta: metav1.ObjectMeta{Name: "client"},
+		Name: "client",
 		Spec: networkingv1.NetworkPolicySpec{
 			PodSelector: *testnet.GroupSelector("client"),
 			Egress:      []networkingv1.NetworkPolicyEgressRule{{To: []networkingv1.NetworkPolicyPeer{{PodSelector: granted}}}},

@@ -262,7 +262,7 @@ func (v *viaClusterTest) requireNoPasswordOnHost() {
 func (v *viaClusterTest) testPullSecret() {
 	framework.Must(v.T, os.WriteFile(v.credentials, nil, 0o600))
 	_, err := v.Client().CoreV1().Secrets(v.Namespace).Create(v.Context(), &v1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: "own"}, Type: v1.SecretTypeDockerConfigJson,
+		Name: "own", Type: v1.SecretTypeDockerConfigJson,
 		Data: map[string][]byte{v1.DockerConfigJsonKey: registry.DockerConfig(v.registry.Address, v.password)},
 	}, metav1.CreateOptions{})
 	framework.Must(v.T, err)

@@ -140,7 +140,7 @@ func TestOfflineCheckpointIsErased(t *testing.T) {
 	framework.CreateOfflineSecret(f)
 	held := f.SnapshotPod(f.CreatePod(f.NewPod("steady", "exec sleep 1d", framework.TolerateNodeOutages, framework.WithVolumes(map[string]v1.VolumeSource{"credentials": framework.TokenVolume("credentials")}))))
 	crash := f.CreatePod(f.NewPod("crash", framework.ExitsOnRequest("crash", 7), framework.TolerateNodeOutages, func(p *v1.Pod) {
-		p.Spec.Containers[0].EnvFrom = []v1.EnvFromSource{{SecretRef: &v1.SecretEnvSource{LocalObjectReference: v1.LocalObjectReference{Name: "credentials"}}}}
+		p.Spec.Containers[0].EnvFrom = []v1.EnvFromSource{{SecretRef: &v1.SecretEnvSource{Name: "credentials"}}}
 	}))
 	step := func(name string, test func(f *framework.Fixture)) {
 		if !t.Run(name, func(t *testing.T) {

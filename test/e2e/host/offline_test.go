@@ -32,9 +32,8 @@ func TestOfflineHostManagesPods(t *testing.T) {
 	framework.CreateOfflineSecret(f)
 	app := f.CreatePod(f.NewPod("app", "echo running; exec sleep 1d", framework.TolerateNodeOutages, func(p *v1.Pod) {
 		sick := framework.ShellContainer("sick", `trap "exit 9" TERM; echo x >> /marks/sick; sleep 1d & wait`)
-		sick.LivenessProbe = &v1.Probe{PeriodSeconds: 2, TimeoutSeconds: 60, FailureThreshold: 1, ProbeHandler: v1.ProbeHandler{
-			Exec: &v1.ExecAction{Command: []string{"sh", "-c", "! rm /marks/unhealthy"}},
-		}}
+		sick.LivenessProbe = &v1.Probe{PeriodSeconds: 2, TimeoutSeconds: 60, FailureThreshold: 1,
+			Exec: &v1.ExecAction{Command: []string{"sh", "-c", "! rm /marks/unhealthy"}}}
 		p.Spec.Containers = append(p.Spec.Containers, framework.ShellContainer("crash", framework.ExitsOnRequest("crash", 7)), sick)
 	}, framework.WithGracePeriod(30), framework.WithVolumes(map[string]v1.VolumeSource{"credentials": framework.TokenVolume("credentials")})))
 	// Only this pod has the default tolerations, which are finite.

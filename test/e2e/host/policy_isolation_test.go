@@ -98,7 +98,7 @@ allow: {hostPaths: [{path: %q}, {path: %q, readOnly: true}], hostPorts: [8000-81
 	service := serveOnHostLoopback(f)
 	subPath := func(path string, readOnly bool) func(*v1.Pod) {
 		return func(p *v1.Pod) {
-			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "shared", VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: shared}}})
+			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "shared", HostPath: &v1.HostPathVolumeSource{Path: shared}})
 			c := &p.Spec.Containers[0]
 			c.VolumeMounts = append(c.VolumeMounts, v1.VolumeMount{Name: "shared", MountPath: "/shared", SubPath: path, ReadOnly: readOnly})
 		}

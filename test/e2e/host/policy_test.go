@@ -50,14 +50,14 @@ allow: {hostPaths: [{path: %q}], capabilities: [NET_ADMIN]}
 			c.Capabilities = &v1.Capabilities{Add: []v1.Capability{"SYS_TIME"}}
 		}), "Failed", "capability SYS_TIME"},
 		"host-path": {func(p *v1.Pod) {
-			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "secret", VolumeSource: v1.VolumeSource{
-				HostPath: &v1.HostPathVolumeSource{Path: secret, Type: ptr.To(v1.HostPathDirectory)}}})
+			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "secret",
+				HostPath: &v1.HostPathVolumeSource{Path: secret, Type: ptr.To(v1.HostPathDirectory)}})
 			p.Spec.Containers[0].VolumeMounts = append(p.Spec.Containers[0].VolumeMounts, v1.VolumeMount{Name: "secret", MountPath: "/secret"})
 		}, "FailedMount", "host path " + secret},
 		"link": {func(p *v1.Pod) {
 			framework.Must(t, os.Symlink(secret, filepath.Join(node.MarksRoot(), "link")))
-			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "secret", VolumeSource: v1.VolumeSource{
-				HostPath: &v1.HostPathVolumeSource{Path: filepath.Join(node.MarksRoot(), "link"), Type: ptr.To(v1.HostPathDirectory)}}})
+			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "secret",
+				HostPath: &v1.HostPathVolumeSource{Path: filepath.Join(node.MarksRoot(), "link"), Type: ptr.To(v1.HostPathDirectory)}})
 			p.Spec.Containers[0].VolumeMounts = append(p.Spec.Containers[0].VolumeMounts, v1.VolumeMount{Name: "secret", MountPath: "/secret"})
 		}, "FailedMount", "host path"},
 	} {
@@ -100,7 +100,7 @@ allow: {hostPaths: [{path: %q}]}
 	pods := make([]*v1.Pod, 4)
 	for i := range pods {
 		pods[i] = f.CreatePod(f.NewPod(fmt.Sprintf("hand-%d", i), framework.EscapeScript+"echo x >> /marks/grabs; exit 1", func(p *v1.Pod) {
-			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "loot", VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: part}}})
+			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "loot", HostPath: &v1.HostPathVolumeSource{Path: part}})
 			p.Spec.Containers[0].VolumeMounts = append(p.Spec.Containers[0].VolumeMounts, v1.VolumeMount{Name: "loot", MountPath: "/loot"})
 		}))
 	}

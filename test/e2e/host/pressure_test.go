@@ -132,7 +132,7 @@ func TestUnsupportedDeploymentKeepsOnePendingPod(t *testing.T) {
 	labels := map[string]string{"app": "iscsi"}
 	spec := f.NewPod("iscsi", "exec sleep 1d", framework.WithVolumes(map[string]v1.VolumeSource{"iscsi": {ISCSI: &v1.ISCSIVolumeSource{TargetPortal: "192.0.2.1", IQN: "iqn.2026-01.com.example:disk"}}})).Spec
 	_, err := f.Client().AppsV1().Deployments(f.Namespace).Create(t.Context(), &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Name: "iscsi"},
+		Name: "iscsi",
 		Spec: appsv1.DeploymentSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels}, Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: spec},
 		},

@@ -75,7 +75,7 @@ func startPrivateRegistry(f *framework.Fixture) {
 func applyPullSecret(f *framework.Fixture, name, password string) {
 	f.Helper()
 	secret := &v1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: name}, Type: v1.SecretTypeDockerConfigJson,
+		Name: name, Type: v1.SecretTypeDockerConfigJson,
 		Data: map[string][]byte{v1.DockerConfigJsonKey: fmt.Appendf(nil,
 			`{"auths":{"http://%s/v2/":{"username":%q,"password":%q}}}`, privateRegistry, privateUser, password)},
 	}

@@ -156,7 +156,7 @@ func (r *tlsRegistry) secret(name, user, password string, addresses ...string) {
 		auths = append(auths, fmt.Sprintf(`%q:{"username":%q,"password":%q}`, a, user, password))
 	}
 	secret := &v1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: name}, Type: v1.SecretTypeDockerConfigJson,
+		Name: name, Type: v1.SecretTypeDockerConfigJson,
 		Data: map[string][]byte{v1.DockerConfigJsonKey: fmt.Appendf(nil, `{"auths":{%s}}`, strings.Join(auths, ","))},
 	}
 	secrets := r.Client().CoreV1().Secrets(r.Namespace)

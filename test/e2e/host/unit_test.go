@@ -28,7 +28,7 @@ func TestHostRunsWithSystemdUnitCapabilities(t *testing.T) {
 	pod := f.AwaitPodReady(f.CreatePod(f.NewPod("guest", `test "$(cat /config/a)" = "$(cat /secret/a)" && test "$(cat /part)" = v1 && test -s /both/token &&
 		umask 077 && echo x > /scratch/x && echo y > /memory/y && mkdir /scratch/closed && echo fine && while :; do sleep 1; done`,
 		framework.WithVolumes(map[string]v1.VolumeSource{
-			"config": {ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "settings"}}},
+			"config": {ConfigMap: &v1.ConfigMapVolumeSource{Name: "settings"}},
 			"secret": {Secret: &v1.SecretVolumeSource{SecretName: "settings"}}, "both": framework.TokenVolume("settings"),
 			"scratch": {EmptyDir: &v1.EmptyDirVolumeSource{}},
 			"memory":  {EmptyDir: &v1.EmptyDirVolumeSource{Medium: v1.StorageMediumMemory, SizeLimit: ptr.To(resource.MustParse("1Mi"))}},
@@ -38,7 +38,7 @@ func TestHostRunsWithSystemdUnitCapabilities(t *testing.T) {
 			c := &p.Spec.Containers[0]
 			c.VolumeMounts = append(c.VolumeMounts, v1.VolumeMount{Name: "secret", MountPath: "/part", SubPath: "a"})
 			c.Resources.Limits = v1.ResourceList{v1.ResourceMemory: resource.MustParse("64Mi"), v1.ResourceCPU: resource.MustParse("1")}
-			c.ReadinessProbe = &v1.Probe{PeriodSeconds: 1, ProbeHandler: v1.ProbeHandler{Exec: &v1.ExecAction{Command: []string{"test", "-f", "/memory/y"}}}}
+			c.ReadinessProbe = &v1.Probe{PeriodSeconds: 1, Exec: &v1.ExecAction{Command: []string{"test", "-f", "/memory/y"}}}
 			c.Lifecycle = &v1.Lifecycle{PreStop: &v1.LifecycleHandler{Exec: &v1.ExecAction{Command: []string{"true"}}}}
 		})))
 	f.AwaitPodLogs("fine\n", pod.Name)

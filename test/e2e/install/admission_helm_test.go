@@ -52,7 +52,7 @@ func TestChartPolicyKeepsLabelAndTaints(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			name := pool + strings.TrimPrefix(name, "guarded")
 			node := &v1.Node{
-				ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"tombolo.dev/virtual-node": "true"}}, Spec: v1.NodeSpec{Taints: taints},
+				Name: name, Labels: map[string]string{"tombolo.dev/virtual-node": "true"}, Spec: v1.NodeSpec{Taints: taints},
 			}
 			requireGuardedRegistration(t, nodeClientOf(env, name, "system:nodes"), node)
 			requireGuardedUpdates(t, env, node)

@@ -27,9 +27,8 @@ func TestAPIServerAcceptsChartManifests(t *testing.T) {
 	env := framework.SharedEnvironment(t)
 	for _, values := range []string{"one", "full", "pool"} {
 		namespace := framework.UniqueName(t)
-		_, err := env.Cluster.Client().CoreV1().Namespaces().Create(t.Context(), &v1.Namespace{ObjectMeta: metav1.ObjectMeta{
-			Name: namespace, Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"},
-		}}, metav1.CreateOptions{})
+		_, err := env.Cluster.Client().CoreV1().Namespaces().Create(t.Context(), &v1.Namespace{
+			Name: namespace, Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"}}, metav1.CreateOptions{})
 		framework.Must(t, err)
 		t.Cleanup(func() {
 			_ = env.Cluster.Client().CoreV1().Namespaces().Delete(context.WithoutCancel(t.Context()), namespace, metav1.DeleteOptions{})

@@ -159,7 +159,7 @@ func (c fullCluster) freeCPU(worker *nodes.Ordinary) (free resource.Quantity) {
 	node, err := c.Client().CoreV1().Nodes().Get(c.Context(), worker.Name(), metav1.GetOptions{})
 	framework.Must(c.T, err)
 	poll.Eventually(c.T, framework.Timeout, "no terminating pod on "+worker.Name(), func() error {
-		free = node.Status.Allocatable.Cpu().DeepCopy()
+		free = *node.Status.Allocatable.Cpu()
 		for _, pod := range c.podsOn(worker) {
 			if pod.DeletionTimestamp != nil {
 				return fmt.Errorf("pod %s is terminating", pod.Name)

@@ -268,7 +268,7 @@ func startWatchedPool(f *framework.Fixture, name string) *watchedPool {
 	pool := &watchedPool{secret: f.Namespace + "/" + name, host: f.Env.NewJoiningHost(name+"-host", 0)}
 	f.Kubectl("create", "secret", "generic", name)
 	for slot := range 2 {
-		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("%s-%d", name, slot)}}
+		lease := &coordinationv1.Lease{Name: fmt.Sprintf("%s-%d", name, slot)}
 		_, err := f.Client().CoordinationV1().Leases(f.Namespace).Create(f.Context(), lease, metav1.CreateOptions{})
 		framework.Must(f.T, err)
 		pool.metrics, pool.host.ListenPort = append(pool.metrics, freeAddress()), freePort()
@@ -279,7 +279,7 @@ func startWatchedPool(f *framework.Fixture, name string) *watchedPool {
 		framework.Must(f.T, err)
 	}
 	f.Kubectl("create", "configmap", name+"-autoscaler")
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: name + "-autoscaler"}}
+	lease := &coordinationv1.Lease{Name: name + "-autoscaler"}
 	_, err := f.Client().CoordinationV1().Leases(f.Namespace).Create(f.Context(), lease, metav1.CreateOptions{})
 	framework.Must(f.T, err)
 	pool.metrics = append(pool.metrics, freeAddress())

@@ -90,7 +90,7 @@ func applyOfflinePolicy(f *framework.Fixture, offline, online string) {
 
 // checkAdmittedTolerations creates a pod in a dry run, and compares its tolerations with want: their short keys, each with its limit if it has one.
 func checkAdmittedTolerations(f *framework.Fixture, spec v1.PodSpec, annotation, want string) error {
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "admitted"}, Spec: spec}
+	pod := &v1.Pod{Name: "admitted", Spec: spec}
 	pod.Spec.Containers = []v1.Container{{Name: "main", Image: "never-pulled"}}
 	if annotation != "" {
 		pod.Annotations = map[string]string{"tombolo.dev/offline": annotation}

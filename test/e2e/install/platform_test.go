@@ -153,7 +153,7 @@ func submitServingCSR(t *testing.T, env *framework.Environment, node, dnsName st
 	framework.Must(t, err)
 	client := kubernetes.NewForConfigOrDie(identity.Impersonate(env.Cluster.RESTConfig(), node))
 	csr, err := client.CertificatesV1().CertificateSigningRequests().Create(t.Context(), &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{GenerateName: "approver-test-"},
+		GenerateName: "approver-test-",
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			Request: request, SignerName: certificatesv1.KubeletServingSignerName,
 			Usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageServerAuth},

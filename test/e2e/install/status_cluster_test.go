@@ -92,7 +92,7 @@ func TestKubectlPluginStatusClusterChecks(t *testing.T) {
 func (s statusTest) createAddOns() {
 	s.Helper()
 	_, err := s.Client().NetworkingV1().NetworkPolicies(s.Namespace).Create(s.Context(),
-		&networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Name: "deny"}}, metav1.CreateOptions{})
+		&networkingv1.NetworkPolicy{Name: "deny"}, metav1.CreateOptions{})
 	framework.Must(s.T, err)
 	withoutMarks := func(p *v1.Pod) {
 		p.Labels = map[string]string{"daemon": p.Name}
@@ -122,7 +122,7 @@ func (s statusTest) createAddOns() {
 	} {
 		pod := s.NewPod(name, "exec sleep 1d", withoutMarks, framework.TolerateAllTaints, edit)
 		_, err := s.Client().AppsV1().DaemonSets(s.Namespace).Create(s.Context(), &appsv1.DaemonSet{
-			ObjectMeta: metav1.ObjectMeta{Name: name},
+			Name: name,
 			Spec: appsv1.DaemonSetSpec{
 				Selector: &metav1.LabelSelector{MatchLabels: pod.Labels},
 				Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels}, Spec: pod.Spec},

@@ -125,7 +125,7 @@ func (s statusTest) createFleetDaemonSet(name, fleet string, strategy *appsv1.Ro
 	spec.Containers[0].VolumeMounts = nil
 	spec.Containers[0].Env = []v1.EnvVar{{Name: "VERSION", Value: "1"}}
 	_, err := s.Client().AppsV1().DaemonSets(s.Namespace).Create(s.Context(), &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: appsv1.DaemonSetSpec{
 			Selector:       &metav1.LabelSelector{MatchLabels: labels},
 			Template:       v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: pod.Annotations}, Spec: spec},

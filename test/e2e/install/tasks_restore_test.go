@@ -36,7 +36,7 @@ func (c *taskCluster) createSiteDaemonSet() {
 	spec := framework.PinnedPod(c.worker, "site", taskNode).Spec
 	spec.NodeSelector = map[string]string{"location": "007"}
 	_, err := c.worker.Client().AppsV1().DaemonSets(c.worker.Namespace).Create(c.Context(), &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: "site"},
+		Name: "site",
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: app},
 			Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: app}, Spec: spec},

@@ -15,7 +15,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/docs"
 	"github.com/tombolo-dev/tombolo/test/fleet"
 	"github.com/tombolo-dev/tombolo/test/framework"
@@ -109,7 +108,7 @@ func newTaskCluster(g *guide, env *framework.Environment, dir string) *taskClust
 	g.Helper()
 	from := env.StartNode(g.T)
 	from.ImportImage(g.T, framework.TomboloImage)
-	r := &framework.HelmRelease{T: g.T, Env: env, Release: chart.Release{Name: "tombolo", Namespace: "tombolo"}}
+	r := &framework.HelmRelease{T: g.T, Env: env, Name: "tombolo", Namespace: "tombolo"}
 	g.Cleanup(func() {
 		if g.Failed() {
 			r.RecordDiagnostics(from)

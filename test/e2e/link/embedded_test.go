@@ -302,7 +302,7 @@ func TestEmbeddedProviderWithAlternativeSettings(t *testing.T) {
 		c := &p.Spec.Containers[0]
 		c.Resources.Limits = v1.ResourceList{v1.ResourceMemory: resource.MustParse("64Mi")}
 		c.Env = []v1.EnvVar{
-			{Name: "WORD", ValueFrom: &v1.EnvVarSource{ConfigMapKeyRef: &v1.ConfigMapKeySelector{LocalObjectReference: v1.LocalObjectReference{Name: "settings"}, Key: "word"}}},
+			{Name: "WORD", ValueFrom: &v1.EnvVarSource{ConfigMapKeyRef: &v1.ConfigMapKeySelector{Name: "settings", Key: "word"}}},
 			{Name: "LIMIT", ValueFrom: &v1.EnvVarSource{ResourceFieldRef: &v1.ResourceFieldSelector{Resource: "limits.memory"}}},
 		}
 	})))

@@ -44,7 +44,7 @@ func TestNodeTLSBootstrap(t *testing.T) {
 	fixture.CreateConfigMapAndSecret("settings", "v1")
 	pod := fixture.AwaitPodReady(fixture.CreatePod(fixture.NewPod("guest", `test "$(cat /config/a)" = "$(cat /secret/a)" && test -s /both/token && echo fine && while :; do sleep 1; done`,
 		framework.WithVolumes(map[string]v1.VolumeSource{
-			"config": {ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "settings"}}},
+			"config": {ConfigMap: &v1.ConfigMapVolumeSource{Name: "settings"}},
 			"secret": {Secret: &v1.SecretVolumeSource{SecretName: "settings"}}, "both": framework.TokenVolume("settings"),
 		}))))
 	first := clientSerial(t, n)

@@ -34,7 +34,7 @@ func TestSecretsAreInMemoryOnly(t *testing.T) {
 	f := framework.NewFixture(t, node)
 	f.CreateConfigMapAndSecret("settings", secretMarker+"first")
 	_, err := f.Client().CoreV1().Secrets(f.Namespace).Create(f.Context(), &v1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: "pull"}, Type: v1.SecretTypeDockerConfigJson, Data: map[string][]byte{
+		Name: "pull", Type: v1.SecretTypeDockerConfigJson, Data: map[string][]byte{
 			v1.DockerConfigJsonKey: fmt.Appendf(nil, `{"auths":{"127.0.0.1:1":{"username":"ferry","password":%q}}}`, secretMarker+"pull"),
 		}}, metav1.CreateOptions{})
 	framework.Must(t, err)
@@ -48,7 +48,7 @@ func TestSecretsAreInMemoryOnly(t *testing.T) {
 			c.EnvFrom = []v1.EnvFromSource{{Prefix: "ALL_", SecretRef: &v1.SecretEnvSource{LocalObjectReference: ref}}}
 			c.VolumeMounts = append(c.VolumeMounts, v1.VolumeMount{Name: "secret", MountPath: "/part", SubPath: "a"})
 			c.Lifecycle = &v1.Lifecycle{PreStop: &v1.LifecycleHandler{Exec: &v1.ExecAction{Command: []string{"sh", "-c", "echo stopping"}}}}
-			c.ReadinessProbe = &v1.Probe{PeriodSeconds: 1, ProbeHandler: v1.ProbeHandler{Exec: &v1.ExecAction{Command: []string{"test", "-f", "/secret/a"}}}}
+			c.ReadinessProbe = &v1.Probe{PeriodSeconds: 1, Exec: &v1.ExecAction{Command: []string{"test", "-f", "/secret/a"}}}
 		})))
 	refused := f.CreatePod(f.NewPod("refused", "exec sleep 1d", func(p *v1.Pod) {
 		p.Spec.ImagePullSecrets = []v1.LocalObjectReference{{Name: "pull"}}

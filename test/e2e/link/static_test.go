@@ -68,7 +68,7 @@ func staticPodsFollowManifestFiles(f *framework.Fixture) {
 	if stops, starts := f.MarkLines("still-term"), f.MarkLines("still-two"); stops != 1 || starts != 1 {
 		f.Errorf("the first version was told to stop %d times, and the second one started %d times", stops, starts)
 	}
-	f.AwaitPodCollected(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "still", UID: still.UID}})
+	f.AwaitPodCollected(&v1.Pod{Name: "still", UID: still.UID})
 	framework.Must(f.T, os.Remove(file("still")))
 	framework.AwaitNoMirror(f, changed)
 	if n := f.MarkLines("still-term"); n != 2 {

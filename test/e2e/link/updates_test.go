@@ -56,7 +56,7 @@ func TestLargeConfigMapUpdatesAreAtomic(t *testing.T) {
 	}
 	f := framework.NewFixture(t, env.StartNode(t))
 	configMaps := f.Client().CoreV1().ConfigMaps(f.Namespace)
-	object, err := configMaps.Create(t.Context(), &v1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "tide"}, Data: generation(0)}, metav1.CreateOptions{})
+	object, err := configMaps.Create(t.Context(), &v1.ConfigMap{Name: "tide", Data: generation(0)}, metav1.CreateOptions{})
 	framework.Must(t, err)
 	// Each file is copied through one descriptor. A complete file has the right size and lines of one generation, which never decreases.
 	script := fmt.Sprintf(`last=0; while :; do for f in a b c d; do
@@ -65,7 +65,7 @@ func TestLargeConfigMapUpdatesAreAtomic(t *testing.T) {
 			[ "$size" = %d ] && [ "$kinds" = 1 ] || echo "torn $f: $size bytes, $kinds kinds of lines" >> /marks/torn
 		done; echo $now > /marks/.now; mv /marks/.now /marks/now; echo x >> /marks/reads; done`, lineBytes*linesPerKey)
 	f.AwaitPodReady(f.CreatePod(f.NewPod("reader", script, framework.WithVolumes(map[string]v1.VolumeSource{
-		"config": {ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "tide"}}}}))))
+		"config": {ConfigMap: &v1.ConfigMapVolumeSource{Name: "tide"}}}))))
 	begin := time.Now()
 	for n := 1; n <= updates; n++ {
 		// An update that times out in etcd may still have been applied.

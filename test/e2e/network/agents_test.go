@@ -34,7 +34,7 @@ func TestNetworkAgentOfADeploymentIsNotRun(t *testing.T) {
 	labels := map[string]string{"k8s-app": "calico-typha"}
 	agent := f.NewPod("overridden", "exec sleep 1d", framework.TolerateAllTaints, func(p *v1.Pod) { p.Spec.HostNetwork = true })
 	_, err := f.Client().AppsV1().Deployments(f.Namespace).Create(t.Context(), &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Name: "typha"},
+		Name: "typha",
 		Spec: appsv1.DeploymentSpec{
 			Strategy: appsv1.DeploymentStrategy{Type: appsv1.RecreateDeploymentStrategyType},
 			Selector: &metav1.LabelSelector{MatchLabels: labels}, Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: agent.Spec},

@@ -29,7 +29,7 @@ func (a applications) allow(subject app, ports []networkingv1.NetworkPolicyPort,
 		selectors = append(selectors, networkingv1.NetworkPolicyPeer{PodSelector: testnet.GroupSelector(peer.Name)})
 	}
 	_, err := a.Client().NetworkingV1().NetworkPolicies(a.Namespace).Create(a.Context(), &networkingv1.NetworkPolicy{
-		ObjectMeta: metav1.ObjectMeta{GenerateName: subject.Name},
+		GenerateName: subject.Name,
 		Spec: networkingv1.NetworkPolicySpec{
 			PodSelector: *testnet.GroupSelector(subject.Name),
 			Ingress:     []networkingv1.NetworkPolicyIngressRule{{From: selectors, Ports: ports}},

@@ -27,7 +27,7 @@ func boundServer(f *framework.Fixture, name string, edits ...func(*v1.Pod)) *v1.
 		c.Env = []v1.EnvVar{framework.EnvFromField("POD", "status.podIP"), framework.EnvFromField("HOST", "status.hostIP")}
 		c.Ports = []v1.ContainerPort{{ContainerPort: testnet.BackendPort}}
 		c.ReadinessProbe = &v1.Probe{
-			ProbeHandler:  v1.ProbeHandler{HTTPGet: &v1.HTTPGetAction{Port: intstr.FromInt32(testnet.BackendPort)}},
+			HTTPGet:       &v1.HTTPGetAction{Port: intstr.FromInt32(testnet.BackendPort)},
 			PeriodSeconds: 1,
 		}
 	})...)

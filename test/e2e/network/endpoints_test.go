@@ -63,12 +63,12 @@ func testDirectEndpoints(m *testnet.Mesh) {
 func createManualService(m *testnet.Mesh, name string, to netip.AddrPort) int {
 	m.Helper()
 	service, err := m.Client().CoreV1().Services(m.Namespace).Create(m.Context(), &v1.Service{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Spec:       v1.ServiceSpec{Type: v1.ServiceTypeNodePort, Ports: []v1.ServicePort{{Port: testnet.ServicePort}}},
+		Name: name,
+		Spec: v1.ServiceSpec{Type: v1.ServiceTypeNodePort, Ports: []v1.ServicePort{{Port: testnet.ServicePort}}},
 	}, metav1.CreateOptions{})
 	framework.Must(m.T, err)
 	_, err = m.Client().DiscoveryV1().EndpointSlices(m.Namespace).Create(m.Context(), &discoveryv1.EndpointSlice{
-		ObjectMeta:  metav1.ObjectMeta{Name: name, Labels: map[string]string{discoveryv1.LabelServiceName: name}},
+		Name: name, Labels: map[string]string{discoveryv1.LabelServiceName: name},
 		AddressType: discoveryv1.AddressTypeIPv4,
 		Ports:       []discoveryv1.EndpointPort{{Port: new(int32(to.Port()))}},
 		Endpoints:   []discoveryv1.Endpoint{{Addresses: []string{to.Addr().String()}}},

@@ -37,7 +37,7 @@ func peerNode(m *testnet.Mesh, name string, record peer.Record) *v1.Node {
 	m.Helper()
 	text, err := json.Marshal(record)
 	framework.Must(m.T, err)
-	return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{networkpb.AnnotationPeer: string(text)}}}
+	return &v1.Node{Name: name, Annotations: map[string]string{networkpb.AnnotationPeer: string(text)}}
 }
 
 // natDirectory returns a directory in which the node nat, at its current address, holds all IPv4 addresses.

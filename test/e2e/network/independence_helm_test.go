@@ -109,7 +109,7 @@ func testLANInServiceCIDR(h fullProfileHost) {
 func admitOnly(f *framework.Fixture, servers, clients string) {
 	f.Helper()
 	_, err := f.Client().NetworkingV1().NetworkPolicies(f.Namespace).Create(f.Context(), &networkingv1.NetworkPolicy{
-		ObjectMeta: metav1.ObjectMeta{Name: servers},
+		Name: servers,
 		Spec: networkingv1.NetworkPolicySpec{
 			PodSelector: *testnet.GroupSelector(servers),
 			Ingress:     []networkingv1.NetworkPolicyIngressRule{{From: []networkingv1.NetworkPolicyPeer{{PodSelector: testnet.GroupSelector(clients)}}}},
@@ -163,8 +163,8 @@ func testReusedAddress(h fullProfileHost) {
 func testPoolAddressInServiceCIDR(h fullProfileHost) {
 	pool := netip.MustParseAddrPort(h.pool.Endpoint.ListenAddress()).Addr()
 	_, err := h.Client().NetworkingV1().ServiceCIDRs().Create(h.Context(), &networkingv1.ServiceCIDR{
-		ObjectMeta: metav1.ObjectMeta{Name: "around-the-pool"},
-		Spec:       networkingv1.ServiceCIDRSpec{CIDRs: []string{netip.PrefixFrom(pool, 30).Masked().String()}},
+		Name: "around-the-pool",
+		Spec: networkingv1.ServiceCIDRSpec{CIDRs: []string{netip.PrefixFrom(pool, 30).Masked().String()}},
 	}, metav1.CreateOptions{})
 	framework.Must(h.T, err)
 	poll.Eventually(h.T, framework.Timeout, "the host's route to that CIDR", func() error {

@@ -80,7 +80,7 @@ func TestNodeAddressesWithHelm(t *testing.T) {
 		const address = "198.51.100.20"
 		create := func(name, kubeletVersion, ip string) {
 			_, err := f.Client().CoreV1().Nodes().Create(t.Context(), &v1.Node{
-				ObjectMeta: metav1.ObjectMeta{Name: name},
+				Name: name,
 				Status: v1.NodeStatus{
 					Addresses: []v1.NodeAddress{{Type: v1.NodeInternalIP, Address: ip}},
 					NodeInfo:  v1.NodeSystemInfo{KubeletVersion: kubeletVersion},

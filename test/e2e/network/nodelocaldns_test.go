@@ -110,7 +110,7 @@ func createDNSCache(f *framework.Fixture, namespace string, addresses ...string)
 	spec.DNSPolicy = v1.DNSDefault
 	spec.Containers[0].Args = []string{"-localip", strings.Join(addresses, ","), "-conf", "/etc/Corefile"}
 	_, err := f.Client().AppsV1().DaemonSets(namespace).Create(f.Context(), &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: "node-local-dns"},
+		Name: "node-local-dns",
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: spec},
@@ -132,7 +132,7 @@ func allowEgress(f *framework.Fixture, group, cidr string) {
 	f.Helper()
 	to := []networkingv1.NetworkPolicyPeer{{IPBlock: &networkingv1.IPBlock{CIDR: cidr}}}
 	_, err := f.Client().NetworkingV1().NetworkPolicies(f.Namespace).Create(f.Context(), &networkingv1.NetworkPolicy{
-		ObjectMeta: metav1.ObjectMeta{Name: group},
+		Name: group,
 		Spec: networkingv1.NetworkPolicySpec{
 			PodSelector: *testnet.GroupSelector(group),
 			Egress:      []networkingv1.NetworkPolicyEgressRule{{To: to}},

@@ -32,7 +32,7 @@ func TestNetworkPolicyAppliesByDefault(t *testing.T) {
 	server, client = f.AwaitPodReady(server), f.AwaitPodReady(client)
 	address := testnet.Address(server.Status.PodIP, testnet.BackendPort)
 	testnet.AwaitProbe(f, client, "connect "+address, "")
-	deny := &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Name: "deny"}}
+	deny := &networkingv1.NetworkPolicy{Name: "deny"}
 	_, err = f.Client().NetworkingV1().NetworkPolicies(f.Namespace).Create(t.Context(), deny, metav1.CreateOptions{})
 	framework.Must(t, err)
 	probes := &testnet.OfflineNetwork{Fixture: f}

@@ -92,7 +92,7 @@ func createPolicy(m *testnet.Mesh, name, group string, spec networkingv1.Network
 	spec.PodSelector = *testnet.GroupSelector(group)
 	spec.PolicyTypes = []networkingv1.PolicyType{networkingv1.PolicyTypeIngress, networkingv1.PolicyTypeEgress}
 	_, err := m.Client().NetworkingV1().NetworkPolicies(m.Namespace).Create(m.Context(),
-		&networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: spec}, metav1.CreateOptions{})
+		&networkingv1.NetworkPolicy{Name: name, Spec: spec}, metav1.CreateOptions{})
 	framework.Must(m.T, err)
 }
 

@@ -66,7 +66,7 @@ func createSubstitutedPod(f *framework.Fixture, agent string) (pod *v1.Pod) {
 		framework.WithVolumes(map[string]v1.VolumeSource{"scratch": {EmptyDir: &v1.EmptyDirVolumeSource{}}}))
 	template.Spec.HostNetwork = true
 	_, err := f.Client().AppsV1().DaemonSets(f.Namespace).Create(f.Context(), &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: "agent"},
+		Name: "agent",
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: template.Spec},

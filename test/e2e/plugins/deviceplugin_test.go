@@ -50,11 +50,11 @@ func deployGenericDevicePlugin(f *framework.Fixture) (pod *v1.Pod) {
 		}},
 	}
 	for _, path := range []string{"/var/lib/kubelet/device-plugins", "/dev"} {
-		spec.Volumes = append(spec.Volumes, v1.Volume{Name: filepath.Base(path), VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: path}}})
+		spec.Volumes = append(spec.Volumes, v1.Volume{Name: filepath.Base(path), HostPath: &v1.HostPathVolumeSource{Path: path}})
 		spec.Containers[0].VolumeMounts = append(spec.Containers[0].VolumeMounts, v1.VolumeMount{Name: filepath.Base(path), MountPath: path})
 	}
 	_, err := f.Client().AppsV1().DaemonSets(f.Namespace).Create(f.Context(), &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: "generic-device-plugin"},
+		Name: "generic-device-plugin",
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels}, Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: spec},
 		},

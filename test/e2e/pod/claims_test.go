@@ -116,7 +116,7 @@ func TestGenericEphemeralVolumeLifecycle(t *testing.T) {
 	dir := filepath.Join(f.MarkDir, "scratch")
 	framework.Must(t, os.Mkdir(dir, 0o777))
 	pv, err := f.Client().CoreV1().PersistentVolumes().Create(t.Context(), &v1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: f.Namespace + "-scratch"},
+		Name: f.Namespace + "-scratch",
 		Spec: v1.PersistentVolumeSpec{
 			Capacity: v1.ResourceList{v1.ResourceStorage: resource.MustParse("1Gi")}, AccessModes: []v1.PersistentVolumeAccessMode{v1.ReadWriteOnce},
 			StorageClassName: f.Namespace, PersistentVolumeSource: v1.PersistentVolumeSource{HostPath: &v1.HostPathVolumeSource{Path: dir}},

@@ -30,15 +30,15 @@ func TestContainerEnvironmentSources(t *testing.T) {
 	f := framework.OnSharedNode(t)
 	api := f.Client().CoreV1()
 	_, err := api.ConfigMaps(f.Namespace).Create(t.Context(), &v1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Name: "settings"}, Data: map[string]string{"COLOUR": "blue", "odd.key-1": "odd"},
+		Name: "settings", Data: map[string]string{"COLOUR": "blue", "odd.key-1": "odd"},
 	}, metav1.CreateOptions{})
 	framework.Must(t, err)
 	_, err = api.Secrets(f.Namespace).Create(t.Context(), &v1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: "keys"}, Data: map[string][]byte{"PASSWORD": []byte("two words")},
+		Name: "keys", Data: map[string][]byte{"PASSWORD": []byte("two words")},
 	}, metav1.CreateOptions{})
 	framework.Must(t, err)
 	service, err := api.Services(f.Namespace).Create(t.Context(), &v1.Service{
-		ObjectMeta: metav1.ObjectMeta{Name: "my-db"}, Spec: v1.ServiceSpec{Ports: []v1.ServicePort{{Name: "pg", Port: 5432}}},
+		Name: "my-db", Spec: v1.ServiceSpec{Ports: []v1.ServicePort{{Name: "pg", Port: 5432}}},
 	}, metav1.CreateOptions{})
 	framework.Must(t, err)
 	pod := f.CreatePod(f.NewPod("env", `tr '\0' '\n' < /proc/1/environ > /marks/env; echo "$1" > /marks/arg`, framework.WithRestartPolicy(v1.RestartPolicyNever), func(p *v1.Pod) {
@@ -47,13 +47,13 @@ func TestContainerEnvironmentSources(t *testing.T) {
 		c.Command = append(c.Command, "sh")
 		c.Args = []string{"$(COLOUR)-$(SECRET)-$$(COLOUR)-$(NONE)"}
 		c.EnvFrom = []v1.EnvFromSource{
-			{ConfigMapRef: &v1.ConfigMapEnvSource{LocalObjectReference: v1.LocalObjectReference{Name: "settings"}}},
-			{Prefix: "KEY_", SecretRef: &v1.SecretEnvSource{LocalObjectReference: v1.LocalObjectReference{Name: "keys"}}},
-			{SecretRef: &v1.SecretEnvSource{LocalObjectReference: v1.LocalObjectReference{Name: "none"}, Optional: ptr.To(true)}},
+			{ConfigMapRef: &v1.ConfigMapEnvSource{Name: "settings"}},
+			{Prefix: "KEY_", SecretRef: &v1.SecretEnvSource{Name: "keys"}},
+			{SecretRef: &v1.SecretEnvSource{Name: "none", Optional: ptr.To(true)}},
 		}
 		c.Env = []v1.EnvVar{
 			{Name: "SECRET", ValueFrom: &v1.EnvVarSource{SecretKeyRef: &v1.SecretKeySelector{
-				LocalObjectReference: v1.LocalObjectReference{Name: "keys"}, Key: "PASSWORD",
+				Name: "keys", Key: "PASSWORD",
 			}}},
 			{Name: "URL", Value: "pg://$(MY_DB_SERVICE_HOST):$(MY_DB_SERVICE_PORT_PG)"},
 			framework.EnvFromField("POD_IP", "status.podIP"), framework.EnvFromField("HOST_IP", "status.hostIP"), framework.EnvFromField("NODE", "spec.nodeName"),
@@ -90,7 +90,7 @@ func TestPodWaitsForMissingEnvSources(t *testing.T) {
 	f := framework.OnSharedNode(t)
 	pod := f.CreatePod(f.NewPod("early", "sleep 1d", func(p *v1.Pod) {
 		p.Spec.Containers[0].Env = []v1.EnvVar{{Name: "A", ValueFrom: &v1.EnvVarSource{ConfigMapKeyRef: &v1.ConfigMapKeySelector{
-			LocalObjectReference: v1.LocalObjectReference{Name: "late"}, Key: "k",
+			Name: "late", Key: "k",
 		}}}}
 	}))
 	waits := func(message string) {
@@ -107,7 +107,7 @@ func TestPodWaitsForMissingEnvSources(t *testing.T) {
 	waits(`configmap "late" not found`)
 	f.AwaitEvent(pod, "Failed", `Error: configmap "late" not found`)
 	api := f.Client().CoreV1().ConfigMaps(f.Namespace)
-	late, err := api.Create(t.Context(), &v1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "late"}}, metav1.CreateOptions{})
+	late, err := api.Create(t.Context(), &v1.ConfigMap{Name: "late"}, metav1.CreateOptions{})
 	framework.Must(t, err)
 	waits("couldn't find key k in ConfigMap " + f.Namespace + "/late")
 	late.Data = map[string]string{"k": "v"}
@@ -131,7 +131,7 @@ func TestEnvFromFileWrittenByInitContainer(t *testing.T) {
 			writer := framework.ShellContainer("writer", script)
 			writer.VolumeMounts = append(writer.VolumeMounts, v1.VolumeMount{Name: "files", MountPath: "/files"})
 			p.Spec.InitContainers = []v1.Container{writer}
-			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "files", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}}})
+			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "files", EmptyDir: &v1.EmptyDirVolumeSource{}})
 			for name, optional := range map[string]bool{"TOKEN": false, "NONE": true} {
 				p.Spec.Containers[0].Env = append(p.Spec.Containers[0].Env, v1.EnvVar{Name: name, ValueFrom: &v1.EnvVarSource{
 					FileKeyRef: &v1.FileKeySelector{VolumeName: "files", Path: "out/env", Key: name, Optional: &optional}}})

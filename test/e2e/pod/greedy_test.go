@@ -23,12 +23,12 @@ func TestGreedyPodsFailAlone(t *testing.T) {
 	t.Parallel()
 	f := framework.NewFixture(t, framework.SharedEnvironment(t).StartNode(t))
 	before := f.AwaitPodReady(f.CreatePod(f.NewPod("before", "exec sleep 1d")))
-	large := &v1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "large"}, Data: map[string]string{"k": strings.Repeat("x", 1e6)}}
+	large := &v1.ConfigMap{Name: "large", Data: map[string]string{"k": strings.Repeat("x", 1e6)}}
 	_, err := f.Client().CoreV1().ConfigMaps(f.Namespace).Create(t.Context(), large, metav1.CreateOptions{})
 	framework.Must(t, err)
 
 	variables := f.CreatePod(f.NewPod("variables", "exec sleep 1d", func(p *v1.Pod) {
-		from := &v1.EnvVarSource{ConfigMapKeyRef: &v1.ConfigMapKeySelector{LocalObjectReference: v1.LocalObjectReference{Name: "large"}, Key: "k"}}
+		from := &v1.EnvVarSource{ConfigMapKeyRef: &v1.ConfigMapKeySelector{Name: "large", Key: "k"}}
 		for i := range 1000 {
 			p.Spec.Containers[0].Env = append(p.Spec.Containers[0].Env, v1.EnvVar{Name: fmt.Sprint("V", i), ValueFrom: from})
 		}

@@ -47,14 +47,14 @@ func requireProtectedDirUntouched(f *framework.Fixture, dir string) {
 // hostilePod is a pod with an emptyDir "bag", which a sidecar fills before anything else starts, and containers that each mount a part.
 func hostilePod(f *framework.Fixture, name, sidecar, hand string, parts ...v1.VolumeMount) *v1.Pod {
 	return f.NewPod(name, "exec sleep 1d", func(p *v1.Pod) {
-		p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "bag", VolumeSource: v1.VolumeSource{
-			EmptyDir: &v1.EmptyDirVolumeSource{SizeLimit: ptr.To(resource.MustParse("64Mi"))}}})
+		p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "bag",
+			EmptyDir: &v1.EmptyDirVolumeSource{SizeLimit: ptr.To(resource.MustParse("64Mi"))}})
 		digger := framework.ShellContainer("digger", sidecar)
 		digger.RestartPolicy = ptr.To(v1.ContainerRestartPolicyAlways)
 		digger.VolumeMounts = append(digger.VolumeMounts, v1.VolumeMount{Name: "bag", MountPath: "/bag"})
 		digger.Resources.Limits = v1.ResourceList{v1.ResourceCPU: resource.MustParse("300m")}
-		digger.StartupProbe = &v1.Probe{PeriodSeconds: 1, FailureThreshold: 60, ProbeHandler: v1.ProbeHandler{
-			Exec: &v1.ExecAction{Command: []string{"test", "-e", "/bag/ready"}}}}
+		digger.StartupProbe = &v1.Probe{PeriodSeconds: 1, FailureThreshold: 60,
+			Exec: &v1.ExecAction{Command: []string{"test", "-e", "/bag/ready"}}}
 		p.Spec.InitContainers = []v1.Container{digger}
 		for i, part := range parts {
 			c := framework.ShellContainer(fmt.Sprintf("hand-%d", i), hand)
@@ -159,8 +159,8 @@ func TestSubPathOfImageVolumeCannotLeaveTheImage(t *testing.T) {
 	f := framework.OnSharedNode(t)
 	f.RequireKubernetes("1.35", "ImageVolume")
 	pod := f.CreatePod(f.NewPod("part", "exec sleep 1d", func(p *v1.Pod) {
-		p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "image", VolumeSource: v1.VolumeSource{
-			Image: &v1.ImageVolumeSource{Reference: images.Agnhost, PullPolicy: v1.PullIfNotPresent}}})
+		p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "image",
+			Image: &v1.ImageVolumeSource{Reference: images.Agnhost, PullPolicy: v1.PullIfNotPresent}})
 		c := &p.Spec.Containers[0]
 		c.Env = []v1.EnvVar{{Name: "UP", Value: "../.."}}
 		c.VolumeMounts = append(c.VolumeMounts, v1.VolumeMount{Name: "image", MountPath: "/loot", SubPathExpr: "$(UP)/etc"})

@@ -31,7 +31,7 @@ func TestPodWithAllBasicFeatures(t *testing.T) {
 		framework.WithInitContainer("second", `echo two >> /shared/prepared; test "$(head -n 1 /shared/prepared)" = one`),
 		func(p *v1.Pod) {
 			p.Spec.Hostname = "lighthouse"
-			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "shared", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}}})
+			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "shared", EmptyDir: &v1.EmptyDirVolumeSource{}})
 			p.Spec.Containers = append(p.Spec.Containers, framework.ShellContainer("side",
 				`echo "$@"; until cat /marks/up; do sleep 0.1; done 2> /dev/null; touch /ro/x 2> /dev/null || touch /marks/readonly; exec sleep 1d`))
 			shared := v1.VolumeMount{Name: "shared", MountPath: "/shared"}
@@ -174,8 +174,8 @@ func TestUnsupportedFieldsAreRejectedByName(t *testing.T) {
 	f := framework.OnSharedNode(t)
 	pod := f.CreatePod(f.NewPod("wants-more", "exec sleep 1d", func(p *v1.Pod) {
 		p.Spec.Volumes = append(p.Spec.Volumes,
-			v1.Volume{Name: "iscsi", VolumeSource: v1.VolumeSource{ISCSI: &v1.ISCSIVolumeSource{TargetPortal: "192.0.2.1", IQN: "iqn.2026-01.com.example:disk"}}},
-			v1.Volume{Name: "fc", VolumeSource: v1.VolumeSource{FC: &v1.FCVolumeSource{TargetWWNs: []string{"x"}, Lun: ptr.To[int32](0)}}})
+			v1.Volume{Name: "iscsi", ISCSI: &v1.ISCSIVolumeSource{TargetPortal: "192.0.2.1", IQN: "iqn.2026-01.com.example:disk"}},
+			v1.Volume{Name: "fc", FC: &v1.FCVolumeSource{TargetWWNs: []string{"x"}, Lun: ptr.To[int32](0)}})
 	}))
 	pod = f.AwaitPhase(pod, v1.PodFailed)
 	if pod.Status.Reason != "UnsupportedPodSpec" || !strings.HasPrefix(pod.Status.Message, "Pod was rejected: ") {
@@ -202,10 +202,9 @@ func TestUnsupportedPodUpdateIsReportedWithoutRestart(t *testing.T) {
 	before := f.RunningContainers(t, pod.UID)
 	changed := pod.DeepCopy()
 	changed.ResourceVersion = "" // the status may have been written since
-	changed.Spec.EphemeralContainers = []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{
+	changed.Spec.EphemeralContainers = []v1.EphemeralContainer{{
 		Name: "debugger", Image: images.Busybox,
-		SecurityContext: &v1.SecurityContext{WindowsOptions: &v1.WindowsSecurityContextOptions{RunAsUserName: new("some")}},
-	}}}
+		SecurityContext: &v1.SecurityContext{WindowsOptions: &v1.WindowsSecurityContextOptions{RunAsUserName: new("some")}}}}
 	_, err := f.Client().CoreV1().Pods(f.Namespace).UpdateEphemeralContainers(t.Context(), pod.Name, changed, metav1.UpdateOptions{})
 	framework.Must(t, err)
 	f.AwaitEvent(pod, "UnsupportedPodUpdate", "spec.ephemeralContainers[0].securityContext.windowsOptions")
@@ -279,11 +278,11 @@ func TestDeploymentAndJobRunOnNode(t *testing.T) {
 	f := framework.OnSharedNode(t)
 	template := func(name, script string, policy v1.RestartPolicy) v1.PodTemplateSpec {
 		pod := f.NewPod("", script, framework.WithRestartPolicy(policy))
-		return v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"app": name}}, Spec: pod.Spec}
+		return v1.PodTemplateSpec{Labels: map[string]string{"app": name}, Spec: pod.Spec}
 	}
 	two, zero := int32(2), int32(0)
 	_, err := f.Client().AppsV1().Deployments(f.Namespace).Create(t.Context(), &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Name: "web"},
+		Name: "web",
 		Spec: appsv1.DeploymentSpec{
 			Replicas: &two, Selector: metav1.SetAsLabelSelector(map[string]string{"app": "web"}),
 			Template: template("web", "exec sleep 1d", v1.RestartPolicyAlways),
@@ -291,8 +290,8 @@ func TestDeploymentAndJobRunOnNode(t *testing.T) {
 	}, metav1.CreateOptions{})
 	framework.Must(t, err)
 	_, err = f.Client().BatchV1().Jobs(f.Namespace).Create(t.Context(), &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Name: "once"},
-		Spec:       batchv1.JobSpec{BackoffLimit: &zero, Completions: &two, Template: template("once", "echo done", v1.RestartPolicyNever)},
+		Name: "once",
+		Spec: batchv1.JobSpec{BackoffLimit: &zero, Completions: &two, Template: template("once", "echo done", v1.RestartPolicyNever)},
 	}, metav1.CreateOptions{})
 	framework.Must(t, err)
 	f.Kubectl("rollout", "status", "deployment/web", "--timeout=90s")

@@ -112,7 +112,7 @@ func TestPodWithHostNamespaces(t *testing.T) {
 hostname >> /marks/namespaces; cat /etc/hosts > /marks/hosts; echo here > /tmp/page; httpd -f -p 18081 -h /tmp`, func(p *v1.Pod) {
 		p.Spec.HostNetwork, p.Spec.HostPID, p.Spec.HostIPC = true, true, true
 		p.Spec.HostAliases = []v1.HostAlias{{IP: "192.0.2.9", Hostnames: []string{"nine"}}}
-		p.Spec.Containers[0].ReadinessProbe = &v1.Probe{ProbeHandler: v1.ProbeHandler{TCPSocket: &v1.TCPSocketAction{Port: intstr.FromInt32(18081)}}, PeriodSeconds: 1}
+		p.Spec.Containers[0].ReadinessProbe = &v1.Probe{TCPSocket: &v1.TCPSocketAction{Port: intstr.FromInt32(18081)}, PeriodSeconds: 1}
 	}))
 	got := f.AwaitPodReady(pod) // the probe goes to the host's address
 	if got.Status.PodIP != f.OwnAddress() || got.Status.HostIP != got.Status.PodIP {
@@ -194,7 +194,7 @@ func TestRuntimeClassSelectsHandler(t *testing.T) {
 	f := framework.OnSharedNode(t)
 	for handler, class := range map[string]string{"runc": f.Namespace + "-runc", "nosuch": f.Namespace + "-nosuch"} {
 		_, err := f.Client().NodeV1().RuntimeClasses().Create(t.Context(), &nodev1.RuntimeClass{
-			ObjectMeta: metav1.ObjectMeta{Name: class}, Handler: handler, Overhead: &nodev1.Overhead{PodFixed: framework.CPUAndMemory("50m", "8Mi")},
+			Name: class, Handler: handler, Overhead: &nodev1.Overhead{PodFixed: framework.CPUAndMemory("50m", "8Mi")},
 		}, metav1.CreateOptions{})
 		framework.Must(t, err)
 	}

@@ -21,8 +21,8 @@ import (
 func createJob(f *framework.Fixture, pod *v1.Pod) *v1.Pod {
 	f.Helper()
 	_, err := f.Client().BatchV1().Jobs(f.Namespace).Create(f.Context(), &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Name: pod.Name},
-		Spec:       batchv1.JobSpec{BackoffLimit: new(int32(0)), Template: v1.PodTemplateSpec{Spec: pod.Spec}},
+		Name: pod.Name,
+		Spec: batchv1.JobSpec{BackoffLimit: new(int32(0)), Template: v1.PodTemplateSpec{Spec: pod.Spec}},
 	}, metav1.CreateOptions{})
 	framework.Must(f.T, err)
 	var made *v1.Pod

@@ -50,7 +50,7 @@ func TestPodsWithUserNamespaces(t *testing.T) {
 	node.Start(t)
 	f := framework.NewFixture(t, node)
 	_, err := f.Client().CoreV1().Secrets(f.Namespace).Create(f.Context(), &v1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: "tide"}, StringData: map[string]string{"table": "low at nine"},
+		Name: "tide", StringData: map[string]string{"table": "low at nine"},
 	}, metav1.CreateOptions{})
 	framework.Must(t, err)
 	shared := filepath.Join(f.MarkDir, "shared")
@@ -60,9 +60,9 @@ func TestPodsWithUserNamespaces(t *testing.T) {
 		p.Spec.HostUsers = ptr.To(false)
 		p.Spec.SecurityContext = &v1.PodSecurityContext{FSGroup: ptr.To[int64](2000)}
 		p.Spec.Volumes = append(p.Spec.Volumes,
-			v1.Volume{Name: "disk", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}}},
-			v1.Volume{Name: "memory", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{Medium: v1.StorageMediumMemory}}},
-			v1.Volume{Name: "tide", VolumeSource: v1.VolumeSource{Secret: &v1.SecretVolumeSource{SecretName: "tide", DefaultMode: ptr.To[int32](0o400)}}},
+			v1.Volume{Name: "disk", EmptyDir: &v1.EmptyDirVolumeSource{}},
+			v1.Volume{Name: "memory", EmptyDir: &v1.EmptyDirVolumeSource{Medium: v1.StorageMediumMemory}},
+			v1.Volume{Name: "tide", Secret: &v1.SecretVolumeSource{SecretName: "tide", DefaultMode: ptr.To[int32](0o400)}},
 			v1.Volume{Name: "shared", VolumeSource: framework.ClaimVolume("shared", false)},
 		)
 		for _, name := range []string{"disk", "memory", "tide", "shared"} {

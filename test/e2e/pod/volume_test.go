@@ -42,7 +42,7 @@ func TestConfigMapAndSecretVolumesAreUpdated(t *testing.T) {
 			cat /labels/labels > /marks/.labels; mv /marks/.labels /marks/labels; sleep 0.2
 		done`,
 		framework.WithVolumes(map[string]v1.VolumeSource{
-			"config": {ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "settings"}}},
+			"config": {ConfigMap: &v1.ConfigMapVolumeSource{Name: "settings"}},
 			"secret": {Secret: &v1.SecretVolumeSource{SecretName: "settings", DefaultMode: ptr.To[int32](0o400)}},
 			"labels": {DownwardAPI: &v1.DownwardAPIVolumeSource{Items: []v1.DownwardAPIVolumeFile{
 				{Path: "labels", FieldRef: &v1.ObjectFieldSelector{FieldPath: "metadata.labels"}}}}},
@@ -94,7 +94,7 @@ func TestPodWaitsForMissingVolumeSources(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)
 	pod := f.CreatePod(f.NewPod("early", "exec sleep 1d", framework.WithVolumes(map[string]v1.VolumeSource{
-		"config": {ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "late"}}},
+		"config": {ConfigMap: &v1.ConfigMapVolumeSource{Name: "late"}},
 		"maybe":  {Secret: &v1.SecretVolumeSource{SecretName: "never", Optional: ptr.To(true)}},
 	})))
 	f.AwaitEvent(pod, "FailedMount", `MountVolume.SetUp failed for volume "config" : configmap "late" not found`)
@@ -108,7 +108,7 @@ func TestVolumeIsMountedOverFileInAnotherVolume(t *testing.T) {
 	f.CreateConfigMapAndSecret("under", "x")
 	f.AwaitPodReady(f.CreatePod(f.NewPod("over", "ls -F /config > /marks/list; exec sleep 1d", func(p *v1.Pod) {
 		framework.WithVolumes(map[string]v1.VolumeSource{
-			"config": {ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "under"}}},
+			"config": {ConfigMap: &v1.ConfigMapVolumeSource{Name: "under"}},
 			"own":    {EmptyDir: &v1.EmptyDirVolumeSource{}},
 		})(p)
 		for i, m := range p.Spec.Containers[0].VolumeMounts {
@@ -154,8 +154,8 @@ func TestSubPathMounts(t *testing.T) {
 		`echo x > /deep/file; ls /memory/logs/web > /marks/logs; cat /one > /marks/one; stat -f -c %T /memory > /marks/type; exec sleep 1d`,
 		framework.WithVolumes(map[string]v1.VolumeSource{"memory": memory}),
 		func(p *v1.Pod) {
-			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "config", VolumeSource: v1.VolumeSource{
-				ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "settings"}}}})
+			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "config",
+				ConfigMap: &v1.ConfigMapVolumeSource{Name: "settings"}})
 			c := &p.Spec.Containers[0]
 			c.Env = []v1.EnvVar{{Name: "WHO", Value: "web"}}
 			c.VolumeMounts = append(c.VolumeMounts,
@@ -223,7 +223,7 @@ func TestRecursiveReadOnlyMounts(t *testing.T) {
 		for way in disabled possible enabled; do
 			touch /$way/file 2> /dev/null && echo $way outer; touch /$way/inner/file 2> /dev/null && echo $way inner
 		done > /marks/written; echo all >> /marks/written; exec sleep 1d`, func(p *v1.Pod) {
-		p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "outer", VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: outer}}})
+		p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "outer", HostPath: &v1.HostPathVolumeSource{Path: outer}})
 		c := &p.Spec.Containers[0]
 		c.VolumeMounts = append(c.VolumeMounts, mount("disabled", v1.RecursiveReadOnlyDisabled), mount("possible", v1.RecursiveReadOnlyIfPossible),
 			mount("enabled", v1.RecursiveReadOnlyEnabled))
@@ -268,7 +268,7 @@ func TestClusterTrustBundleProjectionIsUpdated(t *testing.T) {
 	framework.Must(t, err)
 	api := f.Client().CertificatesV1().ClusterTrustBundles()
 	bundle, err := api.Create(t.Context(), &certificatesv1.ClusterTrustBundle{
-		ObjectMeta: metav1.ObjectMeta{Name: f.Namespace}, Spec: certificatesv1.ClusterTrustBundleSpec{TrustBundle: string(ca)}}, metav1.CreateOptions{})
+		Name: f.Namespace, Spec: certificatesv1.ClusterTrustBundleSpec{TrustBundle: string(ca)}}, metav1.CreateOptions{})
 	framework.Must(t, err)
 	t.Cleanup(func() { _ = api.Delete(context.WithoutCancel(t.Context()), bundle.Name, metav1.DeleteOptions{}) })
 	sources := []v1.VolumeProjection{
@@ -332,7 +332,7 @@ func TestConfigMapVolumePreservesContent(t *testing.T) {
 	f := framework.OnSharedNode(t)
 	const count, size = 200, 5000
 	random := rand.NewChaCha8([32]byte{})
-	object := &v1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "cargo"}, Data: map[string]string{}, BinaryData: map[string][]byte{}}
+	object := &v1.ConfigMap{Name: "cargo", Data: map[string]string{}, BinaryData: map[string][]byte{}}
 	want := map[string]string{}
 	names := []string{"-rf", ".hidden", "a..b", "_", "-", "UPPER", "upper", strings.Repeat("n", 253), "trailing."}
 	for len(names) < count {
@@ -353,7 +353,7 @@ func TestConfigMapVolumePreservesContent(t *testing.T) {
 	framework.Must(t, err)
 	framework.Must(t, os.Mkdir(f.MarkPath("cargo"), 0o777))
 	f.AwaitPhase(f.CreatePod(f.NewPod("docker", `ls -A /cargo | grep -v '^\.\.[0-9d]' | while read -r name; do cp "/cargo/$name" "/marks/cargo/$name"; done`, framework.WithRestartPolicy(v1.RestartPolicyNever),
-		framework.WithVolumes(map[string]v1.VolumeSource{"cargo": {ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "cargo"}}}}))), v1.PodSucceeded)
+		framework.WithVolumes(map[string]v1.VolumeSource{"cargo": {ConfigMap: &v1.ConfigMapVolumeSource{Name: "cargo"}}}))), v1.PodSucceeded)
 	got := map[string]string{}
 	entries, err := os.ReadDir(f.MarkPath("cargo"))
 	framework.Must(t, err)

@@ -28,7 +28,7 @@ func TestDrainTerminatesDaemons(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	ctx, binary := t.Context(), framework.TomboloBinary.Path(t)
-	f := &testpool.KubectlPlugin{Fleet: testpool.Fleet{Cluster: testbed.StartT(t, testbed.Options{})}}
+	f := &testpool.KubectlPlugin{Cluster: testbed.StartT(t, testbed.Options{})}
 	f.Client, f.Bin = f.Cluster.Client(), framework.KubectlPluginDir(t)
 	var err error
 	f.Pool, err = fleet.Start(ctx, f.Cluster, fleet.Options{Binary: binary, Size: 2, ReleaseAfter: time.Hour, NormalPriority: true})
@@ -70,7 +70,7 @@ func journalIs(h *fleet.Host, want string) error {
 func startJournalingPods(t *testing.T, f *testpool.KubectlPlugin, h *fleet.Host) {
 	t.Helper()
 	framework.Must(t, os.MkdirAll(testpool.FleetMarks(h), 0o755))
-	web := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: h.Name()}, Spec: journalingSpec(h, "web")}
+	web := &v1.Pod{Name: h.Name(), Spec: journalingSpec(h, "web")}
 	_, err := f.Client.CoreV1().Pods(metav1.NamespaceDefault).Create(t.Context(), web, metav1.CreateOptions{})
 	framework.Must(t, err)
 	for name, class := range map[string]string{"logs": "", "network": "system-node-critical"} {
@@ -94,7 +94,7 @@ func journalingSpec(h *fleet.Host, name string) v1.PodSpec {
 	return v1.PodSpec{
 		NodeSelector: map[string]string{v1.LabelHostname: h.Node()},
 		Tolerations:  []v1.Toleration{{Operator: v1.TolerationOpExists}},
-		Volumes:      []v1.Volume{{Name: "marks", VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: testpool.FleetMarks(h)}}}},
+		Volumes:      []v1.Volume{{Name: "marks", HostPath: &v1.HostPathVolumeSource{Path: testpool.FleetMarks(h)}}},
 		Containers: []v1.Container{{
 			Name:         name,
 			Image:        images.Busybox,

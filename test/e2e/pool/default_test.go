@@ -85,7 +85,7 @@ func startDatabase(t *testing.T, f *testpool.Fleet) (pod *v1.Pod) {
 	t.Helper()
 	labels := map[string]string{"app": "db"}
 	_, err := f.Client.AppsV1().StatefulSets(metav1.NamespaceDefault).Create(t.Context(), &appsv1.StatefulSet{
-		ObjectMeta: metav1.ObjectMeta{Name: "db"},
+		Name: "db",
 		Spec: appsv1.StatefulSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: v1.PodTemplateSpec{

@@ -217,13 +217,13 @@ func (p *gitOpsPool) requireOnlyOwnLeasesCreatable() {
 	config := rest.AnonymousClientConfig(p.Env.Cluster.RESTConfig())
 	config.BearerToken = strings.TrimSpace(p.Kubectl("create", "token", p.Object))
 	leases := kubernetes.NewForConfigOrDie(config).CoordinationV1().Leases(p.Namespace)
-	other := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: p.Object + "-3"}}
+	other := &coordinationv1.Lease{Name: p.Object + "-3"}
 	_, posting := leases.Create(p.Context(), other, metav1.CreateOptions{})
 	_, putting := leases.Update(p.Context(), other, metav1.UpdateOptions{})
 	if !apierrors.IsForbidden(posting) || !apierrors.IsForbidden(putting) {
 		p.Errorf("creating a Lease beyond the pool's size: POST returns %v, and PUT %v", posting, putting)
 	}
-	claimed := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: p.Object + "-0"}}
+	claimed := &coordinationv1.Lease{Name: p.Object + "-0"}
 	if _, err := leases.Update(p.Context(), claimed, metav1.UpdateOptions{}); !apierrors.IsInvalid(err) {
 		p.Errorf("creating a Lease that exists: %v", err)
 	}

@@ -136,10 +136,10 @@ func (s edgeSite) startPod(t *testing.T) {
 	t.Helper()
 	marks := testpool.FleetMarks(s.Host)
 	framework.Must(t, os.Mkdir(marks, 0o755))
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: s.name}, Spec: v1.PodSpec{
+	pod := &v1.Pod{Name: s.name, Spec: v1.PodSpec{
 		NodeSelector: map[string]string{"site": s.name},
 		Containers:   []v1.Container{framework.ShellContainer("main", framework.ExitsOnRequest("crash", 7))},
-		Volumes:      []v1.Volume{{Name: "marks", VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: marks}}}},
+		Volumes:      []v1.Volume{{Name: "marks", HostPath: &v1.HostPathVolumeSource{Path: marks}}},
 	}}
 	framework.TolerateNodeOutages(pod)
 	pod, err := s.f.Client.CoreV1().Pods(metav1.NamespaceDefault).Create(t.Context(), pod, metav1.CreateOptions{})

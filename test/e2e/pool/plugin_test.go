@@ -29,7 +29,7 @@ func TestKubectlPlugin(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	binary := framework.TomboloBinary.Path(t)
-	f := &testpool.KubectlPlugin{Fleet: testpool.Fleet{Cluster: testbed.StartT(t, testbed.Options{})}}
+	f := &testpool.KubectlPlugin{Cluster: testbed.StartT(t, testbed.Options{})}
 	f.Client, f.Bin = f.Cluster.Client(), framework.KubectlPluginDir(t)
 	var err error
 	f.Pool, err = fleet.Start(t.Context(), f.Cluster, fleet.Options{Binary: binary, Size: 2, ReleaseAfter: 10 * time.Minute})
@@ -131,8 +131,8 @@ func testPluginRemove(t *testing.T, f *testpool.KubectlPlugin) {
 	drained, forced := f.Members[0], f.Members[1]
 	budgets := f.Client.PolicyV1().PodDisruptionBudgets(metav1.NamespaceDefault)
 	budget, err := budgets.Create(t.Context(), &policyv1.PodDisruptionBudget{
-		ObjectMeta: metav1.ObjectMeta{Name: "all"},
-		Spec:       policyv1.PodDisruptionBudgetSpec{MinAvailable: new(intstr.FromInt32(2)), Selector: &metav1.LabelSelector{}},
+		Name: "all",
+		Spec: policyv1.PodDisruptionBudgetSpec{MinAvailable: new(intstr.FromInt32(2)), Selector: &metav1.LabelSelector{}},
 	}, metav1.CreateOptions{})
 	framework.Must(t, err)
 	framework.Must(t, fleet.Await(t.Context(), []string{budget.Name}, func(name string) error {

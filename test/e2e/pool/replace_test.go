@@ -93,7 +93,7 @@ func TestReplaceMachines(t *testing.T) {
 }
 
 func startShops(t *testing.T) *shops {
-	f := &testpool.KubectlPlugin{Fleet: testpool.Fleet{Cluster: testbed.StartT(t, testbed.Options{})}}
+	f := &testpool.KubectlPlugin{Cluster: testbed.StartT(t, testbed.Options{})}
 	f.Client, f.Bin = f.Cluster.Client(), framework.KubectlPluginDir(t)
 	var err error
 	f.Pool, err = fleet.Start(t.Context(), f.Cluster, fleet.Options{Binary: framework.TomboloBinary.Path(t), Size: 4})

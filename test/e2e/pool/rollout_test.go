@@ -110,7 +110,7 @@ func balanceToFirstPod(p *testpool.HelmPool) {
 	endpoint := p.Env.NewNamedNode(p.Endpoint.NodeName + "-first")
 	endpoint.ListenPort = p.Endpoint.ListenPort
 	_, err := p.Env.Cluster.Client().CoreV1().Services(p.Namespace).Create(p.Context(), &v1.Service{
-		ObjectMeta: metav1.ObjectMeta{Name: p.Object + "-first-link"},
+		Name: p.Object + "-first-link",
 		Spec: v1.ServiceSpec{
 			Selector: map[string]string{appsv1.StatefulSetPodNameLabel: p.Object + "-0"},
 			Ports:    []v1.ServicePort{{Port: 8470}},

@@ -46,7 +46,7 @@ func TestPoolKeepsDataWithoutARelease(t *testing.T) {
 		framework.Must(t, p.Join(machine))
 		h := poolTenant{Fixture: &framework.Fixture{T: t, Node: machine, Namespace: f.Namespace}, node: fmt.Sprint(p.Endpoint.NodeName, "-", slot), data: rand.Text()}
 		pod := framework.PinnedPod(f, h.node, h.node)
-		pod.Spec.Volumes = []v1.Volume{{Name: "data", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}}}}
+		pod.Spec.Volumes = []v1.Volume{{Name: "data", EmptyDir: &v1.EmptyDirVolumeSource{}}}
 		pod.Spec.Containers[0].VolumeMounts = []v1.VolumeMount{{Name: "data", MountPath: "/data"}}
 		h.held = h.SnapshotPod(f.CreatePod(pod))
 		_, err := testnet.ExecIn(h.Fixture, h.held.Pod, "sh", "-c", "echo "+h.data+" > /data/file")

@@ -10,7 +10,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/prepull"
 	"github.com/tombolo-dev/tombolo/test/framework"
@@ -38,7 +37,7 @@ func awaitStopped(app *testapp.App) {
 }
 
 func evict(app *testapp.App) {
-	eviction := &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Name: app.Old.Name}}
+	eviction := &policyv1.Eviction{Name: app.Old.Name}
 	framework.Must(app.T, app.Client().CoreV1().Pods(app.Namespace).EvictV1(app.Context(), eviction))
 }
 

@@ -29,7 +29,7 @@ func createInputs(site *testapp.Site) {
 
 // withSettings mounts the ConfigMap "settings" at /settings.
 func withSettings(pod *v1.Pod) {
-	source := &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "settings"}}
+	source := &v1.ConfigMapVolumeSource{Name: "settings"}
 	framework.WithVolumes(map[string]v1.VolumeSource{"settings": {ConfigMap: source}})(pod)
 }
 

@@ -30,7 +30,7 @@ const reconnectLimit = 4 * time.Second
 func withMachineBinaries(p *v1.Pod) {
 	for _, dir := range []string{"usr", "lib", "lib64"} {
 		if _, err := os.Stat("/" + dir); err == nil {
-			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: dir, VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: "/" + dir}}})
+			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: dir, HostPath: &v1.HostPathVolumeSource{Path: "/" + dir}})
 			p.Spec.Containers[0].VolumeMounts = append(p.Spec.Containers[0].VolumeMounts, v1.VolumeMount{Name: dir, MountPath: "/" + dir, ReadOnly: true})
 		}
 	}

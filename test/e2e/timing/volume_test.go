@@ -32,7 +32,7 @@ func TestVolumeSourcesAreRefreshedInTime(t *testing.T) {
 	done`
 	labels := v1.DownwardAPIVolumeFile{Path: "labels", FieldRef: &v1.ObjectFieldSelector{FieldPath: "metadata.labels"}}
 	pod := f.AwaitPodReady(f.CreatePod(f.NewPod("reader", script, framework.WithVolumes(map[string]v1.VolumeSource{
-		"config": {ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "settings"}}},
+		"config": {ConfigMap: &v1.ConfigMapVolumeSource{Name: "settings"}},
 		"secret": {Secret: &v1.SecretVolumeSource{SecretName: "settings"}},
 		"labels": {DownwardAPI: &v1.DownwardAPIVolumeSource{Items: []v1.DownwardAPIVolumeFile{labels}}},
 	}))))
@@ -54,8 +54,8 @@ func TestClusterTrustBundleIsRefreshedInTime(t *testing.T) {
 	framework.Must(t, err)
 	bundles := f.Client().CertificatesV1().ClusterTrustBundles()
 	bundle, err := bundles.Create(t.Context(), &certificatesv1.ClusterTrustBundle{
-		ObjectMeta: metav1.ObjectMeta{Name: f.Namespace},
-		Spec:       certificatesv1.ClusterTrustBundleSpec{TrustBundle: string(clusterCA)},
+		Name: f.Namespace,
+		Spec: certificatesv1.ClusterTrustBundleSpec{TrustBundle: string(clusterCA)},
 	}, metav1.CreateOptions{})
 	framework.Must(t, err)
 	t.Cleanup(func() { _ = bundles.Delete(context.WithoutCancel(t.Context()), bundle.Name, metav1.DeleteOptions{}) })

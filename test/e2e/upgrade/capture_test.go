@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/tombolo-dev/tombolo/test/framework"
-	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/released"
 	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/stored"
@@ -95,7 +94,7 @@ func startReleasedEnvironment(t *testing.T, release released.Release) *framework
 
 	dir := "/tmp/tombolo-capture-" + release.Version
 	cluster := testbed.StartT(t, testbed.Options{StateDir: dir})
-	env := &framework.Environment{Setup: nodes.Setup{Cluster: cluster, Binary: filepath.Join(dir, "tombolo")}}
+	env := &framework.Environment{Cluster: cluster, Binary: filepath.Join(dir, "tombolo")}
 	framework.Must(t, exec.CommandContext(t.Context(), "install", built, env.Binary).Run())
 	framework.Must(t, env.CreateCA(t.Context(), filepath.Join(dir, "link")))
 	return env

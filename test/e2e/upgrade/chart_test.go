@@ -10,7 +10,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testnet"
 	"github.com/tombolo-dev/tombolo/test/framework/testpool"
@@ -65,7 +64,7 @@ func startReleasedSite(t *testing.T, values func(chartDir string) string) *relea
 	worker := testnet.StartCluster(t, testbed.Options{})
 	worker.ImportImage(t, framework.TomboloImage)
 	framework.DiagnoseREADMEInstall(t, worker.Env)
-	r := &framework.HelmRelease{T: t, Env: worker.Env, Release: chart.Release{Name: "tombolo", Namespace: "tombolo"}}
+	r := &framework.HelmRelease{T: t, Env: worker.Env, Name: "tombolo", Namespace: "tombolo"}
 	r.Chart = worker.ImportLastRelease(t)
 	r.Values = []string{values(r.Chart)}
 	r.Set = []string{"image.pullPolicy=Never", "image.tag=" + framework.ReleasedTag}

@@ -110,7 +110,7 @@ allow: {hostNamespaces: [network], hostPaths: [{path: %q}], hostPorts: [%d],
 		p.Spec.HostNetwork, p.Spec.DNSPolicy = true, v1.DNSClusterFirstWithHostNet
 	})))
 	_, err := m.Client().NetworkingV1().NetworkPolicies(m.Namespace).Create(m.Context(), &networkingv1.NetworkPolicy{
-		ObjectMeta: metav1.ObjectMeta{Name: u.guarded.Name}, Spec: networkingv1.NetworkPolicySpec{
+		Name: u.guarded.Name, Spec: networkingv1.NetworkPolicySpec{
 			PodSelector: *testnet.GroupSelector(u.guarded.Name),
 			Ingress:     []networkingv1.NetworkPolicyIngressRule{{From: []networkingv1.NetworkPolicyPeer{{PodSelector: testnet.GroupSelector(m.NATPod.Name)}}}},
 		},

@@ -140,7 +140,7 @@ func (s shop) install(t *testing.T, binary string, flags ...string) {
 // createPod leaves the pod to the scheduler, and returns its name.
 func (s shop) createPod(t *testing.T, name string, edits ...func(*v1.Pod)) string {
 	t.Helper()
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1.PodSpec{
+	pod := &v1.Pod{Name: name, Spec: v1.PodSpec{
 		NodeSelector: map[string]string{v1.LabelHostname: s.Node()},
 		Containers:   []v1.Container{framework.ShellContainer("main", idleScript)},
 		Volumes:      []v1.Volume{{Name: "marks"}},

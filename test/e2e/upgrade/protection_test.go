@@ -32,7 +32,7 @@ func (j *longJob) testProtection() {
 	values := `podAnnotations.karpenter\.sh/do-not-disrupt=true,nodeDefaults.linkTimeout=15s`
 	j.Helm("upgrade", append(j.Args(), "--set", onDelete, "--set-string", values)...)
 	j.awaitStatus(2)
-	eviction := &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Namespace: j.Namespace, Name: slot}}
+	eviction := &policyv1.Eviction{Namespace: j.Namespace, Name: slot}
 	framework.Must(j.T, j.worker.Client().PolicyV1().Evictions(j.Namespace).Evict(j.Context(), eviction))
 	poll.Eventually(j.T, framework.Timeout, "the protected replacement of the evicted pod", func() error {
 		if j.awaitAnnotations("true", "false") == first {

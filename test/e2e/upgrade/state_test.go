@@ -143,8 +143,8 @@ func testUpgradeWhileOffline(f *framework.Fixture, nodeBinary string) {
 	f.Kubectl("create", "configmap", "settings", "--from-literal=b=configured")
 	app := f.CreatePod(f.NewPod("app", `echo "$a $b" > /marks/env; `+framework.ExitsOnRequest("app", 7), framework.TolerateNodeOutages, func(p *v1.Pod) {
 		p.Spec.Containers[0].EnvFrom = []v1.EnvFromSource{
-			{SecretRef: &v1.SecretEnvSource{LocalObjectReference: v1.LocalObjectReference{Name: "credentials"}}},
-			{ConfigMapRef: &v1.ConfigMapEnvSource{LocalObjectReference: v1.LocalObjectReference{Name: "settings"}}},
+			{SecretRef: &v1.SecretEnvSource{Name: "credentials"}},
+			{ConfigMapRef: &v1.ConfigMapEnvSource{Name: "settings"}},
 		}
 	}))
 	job := f.CreatePod(f.NewPod("job", framework.ExitsOnRequest("job", 0), framework.TolerateNodeOutages, framework.WithRestartPolicy(v1.RestartPolicyOnFailure)))

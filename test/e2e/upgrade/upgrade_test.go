@@ -261,9 +261,8 @@ func startUpgradeWorkload(t *testing.T, node *framework.Node) *upgradeWorkload {
 	resident := v.CreatePod(v.NewPod("resident", idleScript, framework.WithInitContainer("init", `echo x >> /marks/init`), withEachVolumeKind, framework.TolerateAllTaints))
 	probed := v.CreatePod(v.NewPod("probed", idleScript, framework.TolerateAllTaints, func(p *v1.Pod) {
 		// This fails immediately if a file is gone, so it must not be attempted needlessly.
-		p.Spec.Containers[0].LivenessProbe = &v1.Probe{FailureThreshold: 1, PeriodSeconds: 1, TimeoutSeconds: 30, ProbeHandler: v1.ProbeHandler{
-			Exec: &v1.ExecAction{Command: []string{"true"}},
-		}}
+		p.Spec.Containers[0].LivenessProbe = &v1.Probe{FailureThreshold: 1, PeriodSeconds: 1, TimeoutSeconds: 30,
+			Exec: &v1.ExecAction{Command: []string{"true"}}}
 	}))
 	// This pod has already restarted once.
 	again := v.CreatePod(v.NewPod("again", `echo x >> /marks/again; [ $(wc -l < /marks/again) -ge 2 ] || exit 1; `+idleScript, framework.TolerateAllTaints))
@@ -287,11 +286,11 @@ func withEachVolumeKind(p *v1.Pod) {
 	sidecar.RestartPolicy = &always
 	p.Spec.InitContainers = append(p.Spec.InitContainers, sidecar)
 	p.Spec.Volumes = append(p.Spec.Volumes,
-		v1.Volume{Name: "chart", VolumeSource: v1.VolumeSource{ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "chart"}}}},
-		v1.Volume{Name: "hold", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{Medium: v1.StorageMediumMemory}}},
-		v1.Volume{Name: "token", VolumeSource: v1.VolumeSource{Projected: &v1.ProjectedVolumeSource{Sources: []v1.VolumeProjection{
+		v1.Volume{Name: "chart", ConfigMap: &v1.ConfigMapVolumeSource{Name: "chart"}},
+		v1.Volume{Name: "hold", EmptyDir: &v1.EmptyDirVolumeSource{Medium: v1.StorageMediumMemory}},
+		v1.Volume{Name: "token", Projected: &v1.ProjectedVolumeSource{Sources: []v1.VolumeProjection{
 			{ServiceAccountToken: &v1.ServiceAccountTokenProjection{Path: "token"}},
-		}}}})
+		}}})
 	p.Spec.Containers[0].VolumeMounts = append(p.Spec.Containers[0].VolumeMounts,
 		v1.VolumeMount{Name: "chart", MountPath: "/chart"}, v1.VolumeMount{Name: "hold", MountPath: "/hold"}, v1.VolumeMount{Name: "token", MountPath: "/token"})
 }

@@ -64,7 +64,7 @@ func (s *Site) Create(kind Kind, name string, edits ...func(*v1.Pod)) *App {
 	for _, edit := range edits {
 		edit(pod)
 	}
-	template := v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels, Annotations: pod.Annotations}, Spec: pod.Spec}
+	template := v1.PodTemplateSpec{Labels: pod.Labels, Annotations: pod.Annotations, Spec: pod.Spec}
 	meta, apps := metav1.ObjectMeta{Name: name}, s.Client().AppsV1()
 	var err error
 	switch kind {

@@ -94,7 +94,7 @@ func InGroups(groups ...string) func(*v1.Pod) {
 // CreateService creates a Service for a group of backends, and returns its ClusterIP.
 func CreateService(f *framework.Fixture, name, group string, edit ...func(*v1.ServiceSpec)) string {
 	f.Helper()
-	service := &v1.Service{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1.ServiceSpec{
+	service := &v1.Service{Name: name, Spec: v1.ServiceSpec{
 		Selector: map[string]string{group: "member"},
 		Ports: []v1.ServicePort{
 			{Name: "tcp", Port: ServicePort, TargetPort: intstr.FromInt32(BackendPort)},

@@ -20,13 +20,13 @@ func (m *Mesh) RollingDeployment(name string) *appsv1.Deployment {
 	pod := BackendPod(m.Fixture, "", InGroups(name), framework.WithGracePeriod(30), framework.WithPreStop("sleep 5"))
 	pod.Spec.NodeSelector, pod.Spec.Tolerations = nil, nil
 	pod.Spec.Containers[0].ReadinessProbe = &v1.Probe{
-		PeriodSeconds: 1, ProbeHandler: v1.ProbeHandler{TCPSocket: &v1.TCPSocketAction{Port: intstr.FromInt32(BackendPort)}},
+		PeriodSeconds: 1, TCPSocket: &v1.TCPSocketAction{Port: intstr.FromInt32(BackendPort)},
 	}
 	pod.Spec.TopologySpreadConstraints = []v1.TopologySpreadConstraint{{
 		MaxSkew: 1, TopologyKey: v1.LabelHostname, WhenUnsatisfiable: v1.DoNotSchedule,
 		LabelSelector: GroupSelector(name), MatchLabelKeys: []string{appsv1.DefaultDeploymentUniqueLabelKey},
 	}}
-	return &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: appsv1.DeploymentSpec{
+	return &appsv1.Deployment{Name: name, Spec: appsv1.DeploymentSpec{
 		Replicas: new(int32(3)), Selector: GroupSelector(name),
 		Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: pod.Labels}, Spec: pod.Spec},
 	}}

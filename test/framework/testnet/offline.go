@@ -113,7 +113,7 @@ func (n *OfflineNetwork) createPolicy() {
 	n.Helper()
 	trusted := networkingv1.NetworkPolicyPeer{PodSelector: GroupSelector(n.nameOf("trusted"))}
 	policy := &networkingv1.NetworkPolicy{
-		ObjectMeta: metav1.ObjectMeta{Name: n.NodeName},
+		Name: n.NodeName,
 		Spec: networkingv1.NetworkPolicySpec{
 			PodSelector: *GroupSelector(n.Server.Name),
 			Ingress:     []networkingv1.NetworkPolicyIngressRule{{From: []networkingv1.NetworkPolicyPeer{trusted}}},

@@ -14,7 +14,7 @@ import (
 func DenyEgress(f *framework.Fixture, group string) {
 	f.Helper()
 	_, err := f.Client().NetworkingV1().NetworkPolicies(f.Namespace).Create(f.Context(), &networkingv1.NetworkPolicy{
-		ObjectMeta: metav1.ObjectMeta{Name: group},
+		Name: group,
 		Spec: networkingv1.NetworkPolicySpec{
 			PodSelector: metav1.LabelSelector{MatchLabels: map[string]string{group: "member"}},
 			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeEgress},

@@ -115,7 +115,7 @@ func StartCSIDriver(f *framework.Fixture) *CSIDriver {
 	d := &CSIDriver{fixture: f, Name: f.NodeName + ".csi.example.com"}
 	d.Gate.volume = "data" // a restarted node repeats the calls for other volumes at any time
 	framework.Must(f.T, f.Host.ImportPluginImages(f.Context(), images.HostPathPlugin, images.CSIRegistrar))
-	_, err := f.Client().StorageV1().CSIDrivers().Create(f.Context(), &storagev1.CSIDriver{ObjectMeta: metav1.ObjectMeta{Name: d.Name}, Spec: storagev1.CSIDriverSpec{
+	_, err := f.Client().StorageV1().CSIDrivers().Create(f.Context(), &storagev1.CSIDriver{Name: d.Name, Spec: storagev1.CSIDriverSpec{
 		PodInfoOnMount: new(true), FSGroupPolicy: new(storagev1.FileFSGroupPolicy),
 		VolumeLifecycleModes: []storagev1.VolumeLifecycleMode{storagev1.VolumeLifecyclePersistent, storagev1.VolumeLifecycleEphemeral},
 	}}, metav1.CreateOptions{})
@@ -143,7 +143,7 @@ func StartCSIDriver(f *framework.Fixture) *CSIDriver {
 // describePod follows the manifests of stock drivers.
 func (d *CSIDriver) describePod(spec *v1.PodSpec, socketDir string) {
 	mount := func(name, path, at string, propagation v1.MountPropagationMode) v1.VolumeMount {
-		spec.Volumes = append(spec.Volumes, v1.Volume{Name: name, VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: path}}})
+		spec.Volumes = append(spec.Volumes, v1.Volume{Name: name, HostPath: &v1.HostPathVolumeSource{Path: path}})
 		return v1.VolumeMount{Name: name, MountPath: at, MountPropagation: &propagation}
 	}
 	socket := mount("socket", socketDir, "/csi", v1.MountPropagationNone)

@@ -110,7 +110,7 @@ func (d *DRADriver) AwaitPrepared(claims ...string) {
 func NewDRADriver(f *framework.Fixture) *DRADriver {
 	f.Helper()
 	d := &DRADriver{fixture: f, Name: f.NodeName + ".example.com", prepared: map[string]string{}, Health: make(chan *healthv1.DeviceHealth, 1)}
-	slice := &resourcev1.ResourceSlice{ObjectMeta: metav1.ObjectMeta{Name: d.Name}, Spec: resourcev1.ResourceSliceSpec{
+	slice := &resourcev1.ResourceSlice{Name: d.Name, Spec: resourcev1.ResourceSliceSpec{
 		Driver: d.Name, NodeName: &f.NodeName, Pool: resourcev1.ResourcePool{Name: f.NodeName, ResourceSliceCount: 1},
 	}}
 	var specs []string
@@ -124,8 +124,8 @@ func NewDRADriver(f *framework.Fixture) *DRADriver {
 	_, err = f.Client().ResourceV1().ResourceSlices().Create(f.Context(), slice, metav1.CreateOptions{})
 	framework.Must(f.T, err)
 	_, err = f.Client().ResourceV1().DeviceClasses().Create(f.Context(), &resourcev1.DeviceClass{
-		ObjectMeta: metav1.ObjectMeta{Name: d.Name},
-		Spec:       resourcev1.DeviceClassSpec{Selectors: []resourcev1.DeviceSelector{{CEL: &resourcev1.CELDeviceSelector{Expression: `device.driver == "` + d.Name + `"`}}}},
+		Name: d.Name,
+		Spec: resourcev1.DeviceClassSpec{Selectors: []resourcev1.DeviceSelector{{CEL: &resourcev1.CELDeviceSelector{Expression: `device.driver == "` + d.Name + `"`}}}},
 	}, metav1.CreateOptions{})
 	framework.Must(f.T, err)
 	d.stop = servePlugin(f, "plugins/"+d.Name+"/dra.sock", &d.Gate, func(server *grpc.Server) {
@@ -156,7 +156,7 @@ func (d *DRADriver) CreatePod(name string, edit ...func(*v1.Pod)) *v1.Pod {
 	f := d.fixture
 	f.Helper()
 	_, err := f.Client().ResourceV1().ResourceClaims(f.Namespace).Create(f.Context(), &resourcev1.ResourceClaim{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: resourcev1.ResourceClaimSpec{Devices: resourcev1.DeviceClaim{Requests: []resourcev1.DeviceRequest{
 			{Name: "gpu", Exactly: &resourcev1.ExactDeviceRequest{DeviceClassName: d.Name}},
 		}}},

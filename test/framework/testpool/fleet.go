@@ -70,10 +70,10 @@ func (f *Fleet) StartPods(t *testing.T, hosts ...*fleet.Host) {
 		framework.Must(t, os.Mkdir(FleetMarks(h), 0o755))
 		_, err := h.Exec(t.Context(), "cp", "/etc/machine-id", FleetMarks(h))
 		framework.Must(t, err)
-		pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: h.Name()}, Spec: v1.PodSpec{
+		pod := &v1.Pod{Name: h.Name(), Spec: v1.PodSpec{
 			NodeSelector: map[string]string{v1.LabelHostname: h.Node()},
 			Containers:   []v1.Container{framework.ShellContainer("main", `trap "exit 0" TERM; cat /marks/machine-id; sleep 3600 & wait`)},
-			Volumes:      []v1.Volume{{Name: "marks", VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: FleetMarks(h)}}}},
+			Volumes:      []v1.Volume{{Name: "marks", HostPath: &v1.HostPathVolumeSource{Path: FleetMarks(h)}}},
 		}}
 		framework.WithPreStop("touch /marks/prestop")(pod)
 		_, err = pods.Create(t.Context(), pod, metav1.CreateOptions{})

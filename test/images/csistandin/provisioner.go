@@ -98,10 +98,8 @@ func newPersistentVolume(claim *v1.PersistentVolumeClaim, class *storagev1.Stora
 		source.FSType = cmp.Or(class.Parameters[parameterPrefix+"fstype"], fsType)
 	}
 	return &v1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{
-			Name:        "pvc-" + string(claim.UID),
-			Annotations: map[string]string{provisionedAnnotation: class.Provisioner},
-		},
+		Name:        "pvc-" + string(claim.UID),
+		Annotations: map[string]string{provisionedAnnotation: class.Provisioner},
 		Spec: v1.PersistentVolumeSpec{
 			ClaimRef: &v1.ObjectReference{
 				APIVersion: "v1",

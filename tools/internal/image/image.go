@@ -55,7 +55,7 @@ func Assemble(programs map[string][]byte, licenses Licenses, version string, cre
 			return nil, fmt.Errorf("assembling the image for %s: %w", arch, err)
 		}
 		index = mutate.AppendManifests(index, mutate.IndexAddendum{
-			Add: img, Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: arch}},
+			Add: img, Platform: &v1.Platform{OS: "linux", Architecture: arch},
 		})
 	}
 	return index, nil

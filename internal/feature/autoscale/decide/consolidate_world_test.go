@@ -40,9 +40,9 @@ type workload struct {
 
 func (w *workload) replicaSet(ready int) *Controller {
 	set := &appsv1.ReplicaSet{
-		ObjectMeta: metav1.ObjectMeta{UID: types.UID(w.name), CreationTimestamp: metav1.NewTime(epoch)},
-		Spec:       appsv1.ReplicaSetSpec{Replicas: new(int32(w.desired))},
-		Status:     appsv1.ReplicaSetStatus{AvailableReplicas: int32(ready)},
+		UID: types.UID(w.name), CreationTimestamp: metav1.NewTime(epoch),
+		Spec:   appsv1.ReplicaSetSpec{Replicas: new(int32(w.desired))},
+		Status: appsv1.ReplicaSetStatus{AvailableReplicas: int32(ready)},
 	}
 	if w.deployment != "" {
 		set.OwnerReferences = []metav1.OwnerReference{{Kind: "Deployment", UID: types.UID(w.deployment), Controller: new(true)}}
@@ -106,9 +106,7 @@ func newFleet(t testing.TB, pools ...string) *fleet {
 // addNode adds a machine of a pool, or an ordinary node if pool is empty.
 func (f *fleet) addNode(pool, name, cpu string) *v1.Node {
 	node := &v1.Node{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: name, CreationTimestamp: metav1.NewTime(f.now), Labels: map[string]string{v1.LabelHostname: name}, Annotations: map[string]string{},
-		},
+		Name: name, CreationTimestamp: metav1.NewTime(f.now), Labels: map[string]string{v1.LabelHostname: name}, Annotations: map[string]string{},
 		Status: v1.NodeStatus{
 			Allocatable: resources("cpu", cpu, "memory", "16Gi", "pods", "110"),
 			Conditions:  []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue}},
@@ -156,9 +154,9 @@ func (f *fleet) createPod(w *workload) *v1.Pod {
 
 func (f *fleet) addBudget(namespace, app string, allowed int32) {
 	f.budgets = append(f.budgets, &policyv1.PodDisruptionBudget{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "budget"},
-		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": app}}},
-		Status:     policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: allowed},
+		Namespace: namespace, Name: "budget",
+		Spec:   policyv1.PodDisruptionBudgetSpec{Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": app}}},
+		Status: policyv1.PodDisruptionBudgetStatus{DisruptionsAllowed: allowed},
 	})
 }
 

@@ -18,9 +18,9 @@ import (
 // boundVolume returns a volume that is bound to the claim "data".
 func boundVolume(name string, source v1.PersistentVolumeSource) *v1.PersistentVolume {
 	return stripped[*v1.PersistentVolume](&v1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Spec:       v1.PersistentVolumeSpec{PersistentVolumeSource: source, ClaimRef: &v1.ObjectReference{Namespace: "app", Name: "data", UID: "data"}},
-		Status:     v1.PersistentVolumeStatus{Phase: v1.VolumeBound},
+		Name:   name,
+		Spec:   v1.PersistentVolumeSpec{PersistentVolumeSource: source, ClaimRef: &v1.ObjectReference{Namespace: "app", Name: "data", UID: "data"}},
+		Status: v1.PersistentVolumeStatus{Phase: v1.VolumeBound},
 	})
 }
 
@@ -40,9 +40,9 @@ func localVolumeOn(node string) *v1.PersistentVolume {
 func (f *fleet) addVolume(volume *v1.PersistentVolume) {
 	f.objects.Volumes = append(f.objects.Volumes, volume)
 	f.objects.Claims = append(f.objects.Claims, &v1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "app", Name: "data", UID: "data"},
-		Spec:       v1.PersistentVolumeClaimSpec{VolumeName: volume.Name},
-		Status:     v1.PersistentVolumeClaimStatus{Phase: v1.ClaimBound},
+		Namespace: "app", Name: "data", UID: "data",
+		Spec:   v1.PersistentVolumeClaimSpec{VolumeName: volume.Name},
+		Status: v1.PersistentVolumeClaimStatus{Phase: v1.ClaimBound},
 	})
 }
 

@@ -131,8 +131,8 @@ func (s *scene) empty() {
 }
 
 func (s *scene) addDaemonSet(spec v1.PodSpec) {
-	set := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: "agents", Name: "agent", UID: "agent"}}
-	set.Spec.Template = v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"app": "agent"}}, Spec: spec}
+	set := &appsv1.DaemonSet{Namespace: "agents", Name: "agent", UID: "agent"}
+	set.Spec.Template = v1.PodTemplateSpec{Labels: map[string]string{"app": "agent"}, Spec: spec}
 	s.o.Daemons = append(s.o.Daemons, Strip(Strip(set)).(*v1.Pod))
 }
 
@@ -171,19 +171,19 @@ func TestScaleUpSimulatesTheScheduler(t *testing.T) {
 	hostPort := func(p *v1.Pod) { p.Spec.Containers[0].Ports = []v1.ContainerPort{{HostPort: 80}} }
 	claiming := func(s *scene, class string) {
 		s.o.Cluster.Objects.StorageClasses = []*storagev1.StorageClass{{
-			ObjectMeta: metav1.ObjectMeta{Name: "late"}, Provisioner: "csi", VolumeBindingMode: new(storagev1.VolumeBindingWaitForFirstConsumer),
+			Name: "late", Provisioner: "csi", VolumeBindingMode: new(storagev1.VolumeBindingWaitForFirstConsumer),
 		}}
 		s.o.Cluster.Objects.Claims = []*v1.PersistentVolumeClaim{{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "app", Name: "data"}, Spec: v1.PersistentVolumeClaimSpec{StorageClassName: &class},
+			Namespace: "app", Name: "data", Spec: v1.PersistentVolumeClaimSpec{StorageClassName: &class},
 		}}
 		s.pend(1, "db", "1", func(p *v1.Pod) {
-			p.Spec.Volumes = []v1.Volume{{VolumeSource: v1.VolumeSource{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "data"}}}}
+			p.Spec.Volumes = []v1.Volume{{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "data"}}}
 		})
 	}
 	limitRange := func(s *scene, namespace string) {
 		s.o.Cluster.LimitRanges = []*v1.LimitRange{{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace},
-			Spec:       v1.LimitRangeSpec{Limits: []v1.LimitRangeItem{{Type: v1.LimitTypeContainer, DefaultRequest: resources("cpu", "1")}}},
+			Namespace: namespace,
+			Spec:      v1.LimitRangeSpec{Limits: []v1.LimitRangeItem{{Type: v1.LimitTypeContainer, DefaultRequest: resources("cpu", "1")}}},
 		}}
 		s.addDaemonSet(v1.PodSpec{Containers: []v1.Container{{}, {}, {Resources: v1.ResourceRequirements{Limits: resources("cpu", "100m")}}}})
 		s.pend(1, "web", "2")
@@ -202,7 +202,7 @@ func TestScaleUpSimulatesTheScheduler(t *testing.T) {
 		"LimitRange of another namespace": {func(s *scene) { limitRange(s, "app") }, 1, ""},
 		"RuntimeClass of a DaemonSet": {func(s *scene) {
 			s.o.Cluster.RuntimeClasses = []*nodev1.RuntimeClass{{
-				ObjectMeta: metav1.ObjectMeta{Name: "vm"}, Overhead: &nodev1.Overhead{PodFixed: resources("cpu", "1")},
+				Name: "vm", Overhead: &nodev1.Overhead{PodFixed: resources("cpu", "1")},
 			}}
 			s.addDaemonSet(v1.PodSpec{RuntimeClassName: new("vm"), Containers: []v1.Container{{}}})
 			s.pend(1, "web", "4")

@@ -37,7 +37,7 @@ func newDoomed(pods ...*v1.Pod) *doomed {
 	node := &v1.Node{Status: v1.NodeStatus{Conditions: []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue}}}}
 	return &doomed{
 		evictor: shutdownEvictor{now: epoch},
-		machine: &poolMachine{Machine: state.Machine{Phase: state.Deleting}},
+		machine: &poolMachine{Phase: state.Deleting},
 		view:    Member{Node: node, Pods: pods},
 	}
 }

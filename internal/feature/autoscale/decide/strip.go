@@ -161,16 +161,14 @@ func stripContainers(containers []v1.Container) (stripped []v1.Container) {
 func stripController(object runtime.Object) runtime.Object {
 	convert := func(m *metav1.ObjectMeta, desired *int32, available int32) *Controller {
 		return &Controller{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace:         m.Namespace,
-				Name:              m.Name,
-				UID:               m.UID,
-				ResourceVersion:   m.ResourceVersion,
-				CreationTimestamp: m.CreationTimestamp,
-				OwnerReferences:   m.OwnerReferences,
-			},
-			desired:   int(ptr.Deref(desired, 1)),
-			available: int(available),
+			Namespace:         m.Namespace,
+			Name:              m.Name,
+			UID:               m.UID,
+			ResourceVersion:   m.ResourceVersion,
+			CreationTimestamp: m.CreationTimestamp,
+			OwnerReferences:   m.OwnerReferences,
+			desired:           int(ptr.Deref(desired, 1)),
+			available:         int(available),
 		}
 	}
 	switch o := object.(type) {

@@ -107,7 +107,6 @@ func (t templateLearner) sample(view Member) nodetemplate.Template {
 	for _, pod := range view.Pods {
 		for name, quantity := range unforeseenRequests(pod, t.daemons) {
 			if left, ok := s.Allocatable[name]; ok && quantity.Sign() > 0 {
-				left = left.DeepCopy()
 				left.Sub(quantity)
 				s.Allocatable[name] = left
 			}
@@ -140,7 +139,6 @@ func unforeseenRequests(pod *v1.Pod, daemons []*v1.Pod) v1.ResourceList {
 	}
 	requests, foreseen := fit.Requests(pod), fit.Requests(daemons[i])
 	for name, quantity := range requests {
-		quantity = quantity.DeepCopy()
 		quantity.Sub(foreseen[name])
 		requests[name] = quantity
 	}

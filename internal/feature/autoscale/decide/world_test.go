@@ -49,8 +49,8 @@ func testPolicy() Policy {
 
 func pendingPod(name, cpu string, since time.Time) *v1.Pod {
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "app", Name: name, UID: types.UID(name)},
-		Spec:       v1.PodSpec{Containers: []v1.Container{{Resources: v1.ResourceRequirements{Requests: resources("cpu", cpu)}}}},
+		Namespace: "app", Name: name, UID: types.UID(name),
+		Spec: v1.PodSpec{Containers: []v1.Container{{Resources: v1.ResourceRequirements{Requests: resources("cpu", cpu)}}}},
 		Status: v1.PodStatus{Phase: v1.PodPending, Conditions: []v1.PodCondition{{
 			Type: v1.PodScheduled, Status: v1.ConditionFalse, Reason: v1.PodReasonUnschedulable, LastTransitionTime: metav1.NewTime(since),
 		}}},
@@ -305,8 +305,8 @@ func peers(pools []*world) (list []Peer) {
 func (w *world) nodeOf(name string) *v1.Node {
 	m := w.vms[name]
 	node := &v1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{annotationScaleDownDisabled: fmt.Sprint(m.protected)}},
-		Spec:       v1.NodeSpec{Unschedulable: m.cordoned}, Status: v1.NodeStatus{Allocatable: resources("cpu", "4", "memory", "16Gi", "pods", "110")},
+		Name: name, Annotations: map[string]string{annotationScaleDownDisabled: fmt.Sprint(m.protected)},
+		Spec: v1.NodeSpec{Unschedulable: m.cordoned}, Status: v1.NodeStatus{Allocatable: resources("cpu", "4", "memory", "16Gi", "pods", "110")},
 	}
 	if w.connected(m) {
 		node.Status.Conditions = []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue, LastHeartbeatTime: metav1.NewTime(w.now.Truncate(time.Minute))}}

@@ -26,7 +26,7 @@ const (
 // testNodes returns a1 and a2 in zone a, b1 in zone b, and x in no zone. Each has 4 CPUs.
 func testNodes() (nodes []*v1.Node) {
 	for _, name := range []string{"a1", "a2", "b1", "x"} {
-		n := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{host: name}}}
+		n := &v1.Node{Name: name, Labels: map[string]string{host: name}}
 		if name != "x" {
 			n.Labels[zone] = name[:1]
 		}
@@ -40,8 +40,8 @@ type change func(*v1.Pod)
 
 func newPod(app, node string, changes ...change) *v1.Pod {
 	p := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "one", Name: app, UID: types.UID(app + node), Labels: map[string]string{"app": app}},
-		Spec:       v1.PodSpec{NodeName: node, Containers: []v1.Container{{}}, Affinity: &v1.Affinity{}},
+		Namespace: "one", Name: app, UID: types.UID(app + node), Labels: map[string]string{"app": app},
+		Spec: v1.PodSpec{NodeName: node, Containers: []v1.Container{{}}, Affinity: &v1.Affinity{}},
 	}
 	for _, c := range changes {
 		c(p)
@@ -199,7 +199,7 @@ func TestCheck(t *testing.T) {
 			if c.setup != nil {
 				c.setup(nodes)
 			}
-			shop := &v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "two", Labels: map[string]string{"app": "shop"}}}
+			shop := &v1.Namespace{Name: "two", Labels: map[string]string{"app": "shop"}}
 			got, reasons := fitting(t, New(nodes, c.others, Objects{Namespaces: []*v1.Namespace{shop}}), c.pod)
 			if got != c.want || !strings.Contains(reasons, c.reason) {
 				t.Errorf("the pod fits %q, want %q and the reason %q:\n%s", got, c.want, c.reason, reasons)
@@ -210,14 +210,14 @@ func TestCheck(t *testing.T) {
 
 func TestCheckVolumes(t *testing.T) {
 	class := func(name, provisioner string, mode storagev1.VolumeBindingMode) *storagev1.StorageClass {
-		return &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: name}, Provisioner: provisioner, VolumeBindingMode: &mode}
+		return &storagev1.StorageClass{Name: name, Provisioner: provisioner, VolumeBindingMode: &mode}
 	}
 	zonal := class("zonal", "csi", storagev1.VolumeBindingWaitForFirstConsumer)
 	zonal.Annotations = map[string]string{AnnotationDefaultClass: "true"}
 	zonal.AllowedTopologies = []v1.TopologySelectorTerm{{
 		MatchLabelExpressions: []v1.TopologySelectorLabelRequirement{{Key: zone, Values: []string{"a"}}},
 	}}
-	disk := &v1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "disk"}, Status: v1.PersistentVolumeStatus{Phase: v1.VolumeAvailable}}
+	disk := &v1.PersistentVolume{Name: "disk", Status: v1.PersistentVolumeStatus{Phase: v1.VolumeAvailable}}
 	disk.Spec.StorageClassName = "local"
 	disk.Spec.NodeAffinity = &v1.VolumeNodeAffinity{Required: &v1.NodeSelector{NodeSelectorTerms: []v1.NodeSelectorTerm{{
 		MatchExpressions: []v1.NodeSelectorRequirement{{Key: host, Operator: v1.NodeSelectorOpIn, Values: []string{"b1"}}},
@@ -229,12 +229,11 @@ func TestCheckVolumes(t *testing.T) {
 	type claim = v1.PersistentVolumeClaim
 	bound := func(c *claim) { c.Spec.VolumeName, c.Status.Phase = "disk", v1.ClaimBound }
 	named := func(p *v1.Pod) {
-		p.Spec.Volumes = []v1.Volume{{VolumeSource: v1.VolumeSource{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "web-data"}}}}
+		p.Spec.Volumes = []v1.Volume{{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "web-data"}}}
 	}
 	generic := func(p *v1.Pod) {
-		p.Spec.Volumes = []v1.Volume{{Name: "data", VolumeSource: v1.VolumeSource{
-			Ephemeral: &v1.EphemeralVolumeSource{VolumeClaimTemplate: &v1.PersistentVolumeClaimTemplate{}},
-		}}}
+		p.Spec.Volumes = []v1.Volume{{Name: "data",
+			Ephemeral: &v1.EphemeralVolumeSource{VolumeClaimTemplate: &v1.PersistentVolumeClaimTemplate{}}}}
 	}
 	owned := func(c *claim) { c.OwnerReferences = []metav1.OwnerReference{{UID: "web", Controller: new(true)}} }
 	for name, c := range map[string]struct {
@@ -263,7 +262,7 @@ func TestCheckVolumes(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := objects
-			o.Claims = []*claim{{ObjectMeta: metav1.ObjectMeta{Namespace: "one", Name: "web-data"}}}
+			o.Claims = []*claim{{Namespace: "one", Name: "web-data"}}
 			o.Claims[0].Spec.StorageClassName = &c.class
 			if c.claim != nil {
 				c.claim(o.Claims[0])

@@ -10,7 +10,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/component-helpers/storage/ephemeral"
@@ -119,8 +118,8 @@ func (s *storage) ephemeralRule(pod *v1.Pod, volume *v1.Volume) volumeRule {
 		return s.claimRule(pod.Namespace, name)
 	}
 	claim := &v1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: name},
-		Spec:       volume.Ephemeral.VolumeClaimTemplate.Spec,
+		Namespace: pod.Namespace, Name: name,
+		Spec: volume.Ephemeral.VolumeClaimTemplate.Spec,
 	}
 	if claim.Spec.StorageClassName == nil {
 		claim.Spec.StorageClassName = &s.defaultClass

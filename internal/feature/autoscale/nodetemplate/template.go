@@ -15,7 +15,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	kubeletapis "k8s.io/kubelet/pkg/apis"
 
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
@@ -78,9 +77,9 @@ func (t Template) labels() map[string]string {
 // Node returns the Node that a machine is expected to have.
 func (t Template) Node(name string) *v1.Node {
 	node := &v1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: t.labels()},
-		Spec:       v1.NodeSpec{Taints: t.Taints},
-		Status:     v1.NodeStatus{Allocatable: v1.ResourceList{v1.ResourceEphemeralStorage: *resource.NewQuantity(math.MaxInt64, resource.BinarySI)}},
+		Name: name, Labels: t.labels(),
+		Spec:   v1.NodeSpec{Taints: t.Taints},
+		Status: v1.NodeStatus{Allocatable: v1.ResourceList{v1.ResourceEphemeralStorage: *resource.NewQuantity(math.MaxInt64, resource.BinarySI)}},
 	}
 	for key, value := range node.Labels {
 		node.Labels[key] = strings.ReplaceAll(value, NamePlaceholder, name)

@@ -112,7 +112,7 @@ func (h Hook) reportBlocked(ctx context.Context, reason error) {
 			subject.UID = object.UID
 		}
 		_, err := h.Client.CoreV1().Events(secret.Namespace).Create(ctx, &v1.Event{
-			ObjectMeta:     metav1.ObjectMeta{Name: fmt.Sprintf("%s.%x", subject.Name, now.UnixNano())},
+			Name:           fmt.Sprintf("%s.%x", subject.Name, now.UnixNano()),
 			InvolvedObject: *subject,
 			Type:           v1.EventTypeWarning,
 			Reason:         "UninstallBlocked",

@@ -147,7 +147,7 @@ func TestStatusNamesWhyAPoolWithSlotsOnDemandCannotGrow(t *testing.T) {
 
 	pool, err := client.AppsV1().StatefulSets("t").Get(t.Context(), "tombolo-burst", metav1.GetOptions{})
 	must(t, err)
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "t", Name: "tombolo-burst-0", Labels: pool.Spec.Template.Labels}}
+	pod := &v1.Pod{Namespace: "t", Name: "tombolo-burst-0", Labels: pool.Spec.Template.Labels}
 	pod.OwnerReferences = []metav1.OwnerReference{{UID: pool.UID, Controller: new(true)}}
 	pod.Status.Phase = v1.PodPending
 	pod.Status.Conditions = []v1.PodCondition{

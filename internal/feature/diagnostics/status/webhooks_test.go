@@ -9,7 +9,6 @@ import (
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	v1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes/fake"
 	"sigs.k8s.io/yaml"
 )
@@ -39,12 +38,12 @@ func TestStatusNamesAWebhookThatWouldBlockTheNodePod(t *testing.T) {
 				return new(fromYAML[v1.Node](t, "{metadata: {name: "+name+"}, status: {addresses: [{address: "+ip+"}], nodeInfo: {kubeletVersion: v1-tombolo}}}"))
 			}
 			node := host("edge", "10.244.0.9")
-			client := fake.NewClientset(node, host("other", "10.244.0.10"), &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "worker"}},
+			client := fake.NewClientset(node, host("other", "10.244.0.10"), &v1.Node{Name: "worker"},
 				new(fromYAML[v1.Namespace](t, "{metadata: {name: tombolo, labels: {kubernetes.io/metadata.name: tombolo}}}")),
 				new(fromYAML[v1.Pod](t, "{metadata: {namespace: tombolo, name: edge-0}, status: {phase: Running}}")),
 				new(fromYAML[discoveryv1.EndpointSlice](t,
 					"{metadata: {namespace: policy, name: hook, labels: {kubernetes.io/service-name: hook}}, endpoints: "+tc.endpoints+"}")),
-				&admissionv1.MutatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "policy"}, Webhooks: []admissionv1.MutatingWebhook{hook}})
+				&admissionv1.MutatingWebhookConfiguration{Name: "policy", Webhooks: []admissionv1.MutatingWebhook{hook}})
 			requireProblem(t, webhookFindings(t.Context(), client, node), tc.want)
 		})
 	}

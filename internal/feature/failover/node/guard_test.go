@@ -40,13 +40,13 @@ var (
 // newGuard returns the Guard of the pod with the UID "own". The API has a pod with the UID stored, and returns apiErr if that is set.
 func newGuard(stored types.UID, apiErr error) (*Guard, *fake.Clientset) {
 	api := fake.NewClientset(
-		&v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "tombolo", Name: "slot-0", UID: stored}, Spec: v1.PodSpec{NodeName: "worker"}},
+		&v1.Pod{Namespace: "tombolo", Name: "slot-0", UID: stored, Spec: v1.PodSpec{NodeName: "worker"}},
 		&coordinationv1.Lease{
-			ObjectMeta: metav1.ObjectMeta{Namespace: v1.NamespaceNodeLease, Name: "worker"},
-			Spec:       coordinationv1.LeaseSpec{RenewTime: new(metav1.NowMicro())},
+			Namespace: v1.NamespaceNodeLease, Name: "worker",
+			Spec: coordinationv1.LeaseSpec{RenewTime: new(metav1.NowMicro())},
 		})
 	api.PrependReactor("*", "*", func(clienttesting.Action) (bool, runtime.Object, error) { return apiErr != nil, nil, apiErr })
-	pod := Pod{NamespacedName: types.NamespacedName{Namespace: "tombolo", Name: "slot-0"}, UID: "own"}
+	pod := Pod{Namespace: "tombolo", Name: "slot-0", UID: "own"}
 	return NewGuard(pod, api, clock.RealClock{}, slog.New(slog.DiscardHandler)), api
 }
 

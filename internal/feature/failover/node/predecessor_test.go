@@ -23,9 +23,7 @@ import (
 
 func replica(name, hash string, phase v1.PodPhase) *v1.Pod {
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "tombolo", Name: name, UID: types.UID(name), Labels: map[string]string{appsv1.DefaultDeploymentUniqueLabelKey: hash},
-		},
+		Namespace: "tombolo", Name: name, UID: types.UID(name), Labels: map[string]string{appsv1.DefaultDeploymentUniqueLabelKey: hash},
 		Status: v1.PodStatus{Phase: phase},
 	}
 }
@@ -50,7 +48,7 @@ func TestGuardAwaitsPredecessor(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			api := fake.NewClientset(replica("own", "edge", v1.PodRunning), c.other)
-			own := Pod{NamespacedName: types.NamespacedName{Namespace: "tombolo", Name: "own"}, UID: "own"}
+			own := Pod{Namespace: "tombolo", Name: "own", UID: "own"}
 			g := NewGuard(own, api, clock.RealClock{}, slog.New(slog.DiscardHandler))
 			if err := g.Confirm(t.Context()); err != nil {
 				t.Fatal(err)

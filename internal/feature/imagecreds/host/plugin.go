@@ -19,7 +19,6 @@ import (
 	"time"
 
 	"golang.org/x/sync/singleflight"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/cache"
 	configv1 "k8s.io/kubelet/config/v1"
 	pluginv1 "k8s.io/kubelet/pkg/apis/credentialprovider/v1"
@@ -114,7 +113,7 @@ func (p *plugin) fetch(ctx context.Context, repository string) ([]keyring.Entry,
 
 func (p *plugin) run(ctx context.Context, repository string, stdout, stderr *boundedBuffer) error {
 	request, err := json.Marshal(&pluginv1.CredentialProviderRequest{
-		TypeMeta: metav1.TypeMeta{APIVersion: p.config.APIVersion, Kind: "CredentialProviderRequest"}, Image: repository,
+		APIVersion: p.config.APIVersion, Kind: "CredentialProviderRequest", Image: repository,
 	})
 	if err != nil {
 		return err

@@ -56,9 +56,9 @@ func (m *Mirror) startSession(request tunnel.Request) (*tunnel.Accepted, error) 
 	ctx, ended := context.WithCancel(m.ctx)
 	s := &session{settings: m.settings, ctx: ctx, clock: m.opts.Clock}
 	s.tunnel = request.Accept(tunnel.ResumableOptions{
-		Options: tunnel.Options{Limits: imagemirror.Limits, Metrics: tunnel.NewMetrics(nil), Clock: m.opts.Clock},
-		Hub:     m.opts.Lanes,
-		Logger:  m.opts.Logger,
+		Limits: imagemirror.Limits, Metrics: tunnel.NewMetrics(nil), Clock: m.opts.Clock,
+		Hub:    m.opts.Lanes,
+		Logger: m.opts.Logger,
 	})
 	if previous := m.session.Swap(s); previous != nil {
 		previous.tunnel.End(tunnel.ErrReplaced)

@@ -125,7 +125,7 @@ func (l *link) configure(ctx context.Context) error {
 // serve runs one tunnel until it ends.
 func (l *link) serve(ctx context.Context) {
 	t := tunnel.NewResumable(tunnel.ResumableOptions{
-		Options: tunnel.Options{Limits: imagemirror.Limits, EvenIDs: true, Accept: l.accept, Metrics: tunnel.NewMetrics(nil), Clock: l.clock},
+		Limits: imagemirror.Limits, EvenIDs: true, Accept: l.accept, Metrics: tunnel.NewMetrics(nil), Clock: l.clock,
 		Hub:     cmp.Or(l.lanes, lanes.NewHub(nil)),
 		Timeout: liveness.ClampTimeout(l.linkTimeout),
 		Logger:  l.logger,

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/record"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
@@ -35,7 +34,7 @@ type reporter struct {
 // watch reports each lasting result of failure, until stop is called. next says how the pull continues.
 func (r reporter) watch(ctx context.Context, sandbox *runtimeapi.PodSandboxConfig, image, next string, failure func() error) (stop func()) {
 	meta := sandbox.GetMetadata()
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: meta.GetNamespace(), Name: meta.GetName(), UID: types.UID(meta.GetUid())}}
+	pod := &v1.Pod{Namespace: meta.GetNamespace(), Name: meta.GetName(), UID: types.UID(meta.GetUid())}
 	ctx, cancel := context.WithCancel(ctx)
 	var watching sync.WaitGroup
 	watching.Go(func() {

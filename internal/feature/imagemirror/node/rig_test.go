@@ -138,22 +138,20 @@ func newRig(t *testing.T, registry http.HandlerFunc, edit ...func(*rig, *options
 		}))
 	must(t, err)
 	o := options{
-		Settings: Settings{
-			ViaCluster:        []string{"*"},
-			PauseRepositories: []string{r.registry + "/pause"},
-			CredentialsFile:   filepath.Join(files, "config.json"),
-			CAFile:            filepath.Join(files, "ca.crt"),
-		},
-		runtime:   cri.NewClient(hostConn{rig: r}, cri.ClientOptions{}),
-		host:      conn,
-		lastSeen:  time.Now,
-		warn:      func(message string) { r.warnings <- message },
-		forbidden: func(addr netip.Addr) bool { return addr.Unmap().String() != allowedIP && imagemirror.Forbidden(addr) },
-		proxy:     http.ProxyURL(nil),
-		resolver:  startResolver(t),
-		recorder:  &record.FakeRecorder{},
-		clock:     clock.RealClock{},
-		logger:    slog.New(slog.DiscardHandler),
+		ViaCluster:        []string{"*"},
+		PauseRepositories: []string{r.registry + "/pause"},
+		CredentialsFile:   filepath.Join(files, "config.json"),
+		CAFile:            filepath.Join(files, "ca.crt"),
+		runtime:           cri.NewClient(hostConn{rig: r}, cri.ClientOptions{}),
+		host:              conn,
+		lastSeen:          time.Now,
+		warn:              func(message string) { r.warnings <- message },
+		forbidden:         func(addr netip.Addr) bool { return addr.Unmap().String() != allowedIP && imagemirror.Forbidden(addr) },
+		proxy:             http.ProxyURL(nil),
+		resolver:          startResolver(t),
+		recorder:          &record.FakeRecorder{},
+		clock:             clock.RealClock{},
+		logger:            slog.New(slog.DiscardHandler),
 	}
 	must(t, os.WriteFile(o.CAFile, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}), 0o600))
 	must(t, os.WriteFile(o.CredentialsFile, nil, 0o600))

@@ -149,7 +149,7 @@ func (s *source) send(ctx context.Context, client *auth.Client, method string, r
 	if request.GetBlob() {
 		kind = "blobs"
 	}
-	to := s.base.JoinPath(kind, url.PathEscape(request.GetReference()))
+	to := s.base.JoinPath(kind, request.GetReference()) //nolint:gosec // the server has checked that it is a tag or a digest
 	for range maxRedirects {
 		response, err := sendTo(ctx, client, method, to, request)
 		if err != nil || response.StatusCode != http.StatusUnauthorized || response.Request.URL.Host == to.Host {

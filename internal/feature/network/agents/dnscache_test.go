@@ -29,9 +29,7 @@ func TestDNSCacheAddressesComeFromSubstitutedSystemPods(t *testing.T) {
 		"a pod that is held":   {args: usual, edit: func(p *v1.Pod) { p.OwnerReferences[0].Kind = "ReplicaSet" }},
 	} {
 		pod := &v1.Pod{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: metav1.NamespaceSystem, OwnerReferences: []metav1.OwnerReference{{Kind: "DaemonSet", Controller: new(true)}},
-			},
+			Namespace: metav1.NamespaceSystem, OwnerReferences: []metav1.OwnerReference{{Kind: "DaemonSet", Controller: new(true)}},
 			Spec:   v1.PodSpec{Containers: []v1.Container{{Args: strings.Fields(tc.args), Env: []v1.EnvVar{{Name: "IP", Value: "169.254.20.12"}}}}},
 			Status: v1.PodStatus{Reason: Reason},
 		}

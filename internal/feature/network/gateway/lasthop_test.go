@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/utils/clock"
@@ -29,9 +28,9 @@ func (poolRouter) Captures(addr netip.Addr) bool {
 func TestLastHopLeadsOnlyToThePodsOfTheNode(t *testing.T) {
 	pod := func(node, ip string) *v1.Pod {
 		return &v1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: ip, UID: types.UID(ip)},
-			Spec:       v1.PodSpec{NodeName: node},
-			Status:     v1.PodStatus{PodIPs: []v1.PodIP{{IP: ip}}},
+			Namespace: "default", Name: ip, UID: types.UID(ip),
+			Spec:   v1.PodSpec{NodeName: node},
+			Status: v1.PodStatus{PodIPs: []v1.PodIP{{IP: ip}}},
 		}
 	}
 	agent, finished := pod("own", "10.0.0.1"), pod("own", "10.244.1.3")

@@ -31,9 +31,9 @@ func TestExpectsSuccessor(t *testing.T) {
 	} {
 		client := fake.NewClientset()
 		client.PrependReactor("get", "daemonsets", func(clienttesting.Action) (bool, runtime.Object, error) {
-			return true, &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: c.deleted}}, c.err
+			return true, &appsv1.DaemonSet{DeletionTimestamp: c.deleted}, c.err
 		})
-		g := &gateway{Options: Options{Client: client, Logger: slog.New(slog.DiscardHandler)}}
+		g := &gateway{Client: client, Logger: slog.New(slog.DiscardHandler)}
 		if got := g.expectsSuccessor(t.Context()); got != c.want {
 			t.Errorf("%s: got %t, want %t", name, got, c.want)
 		}

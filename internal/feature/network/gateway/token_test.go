@@ -47,9 +47,8 @@ func TestTokenIsBoundToTheGatewaysPod(t *testing.T) {
 				got = action.(clienttesting.CreateAction).GetObject().(*authenticationv1.TokenRequest).Spec.BoundObjectRef
 				return true, &authenticationv1.TokenRequest{Status: authenticationv1.TokenRequestStatus{Token: "token"}}, nil
 			})
-			g := &gateway{identity: &peer.Identity{Key: "key"}, Options: Options{
-				Account: types.NamespacedName{Namespace: "tombolo", Name: "gateway"}, Client: client, Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
-			}}
+			g := &gateway{identity: &peer.Identity{Key: "key"},
+				Account: types.NamespacedName{Namespace: "tombolo", Name: "gateway"}, Client: client, Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler)}
 			if err := g.renewToken(t.Context()); (err != nil) != tc.noToken || (g.hello.Load() == nil) != tc.noToken {
 				t.Fatalf("renewToken returned %v and stored %v", err, g.hello.Load())
 			}

@@ -79,7 +79,7 @@ func (m *machine) holdFlows(p *pod, addr netip.Addr, networks ...string) (check 
 func (m *machine) addBridge(ids ...string) (pods []*pod) {
 	const config = `{"cniVersion": "1.0.0", "name": "own", "plugins": [{"type": "bridge", "isGateway": true, "ipam": {"type": "host-local"}}]}`
 	must(m.T, errors.Join(os.MkdirAll(m.cni.ConfDir, 0o755), os.WriteFile(m.cni.ConfDir+"/10-own.conflist", []byte(config), 0o644)))
-	bridge := &netlink.Bridge{LinkAttrs: netlink.LinkAttrs{Name: "cni0", Flags: net.FlagUp, HardwareAddr: net.HardwareAddr{2, 0, 0, 0, 0, 1}}}
+	bridge := &netlink.Bridge{Name: "cni0", Flags: net.FlagUp, HardwareAddr: net.HardwareAddr{2, 0, 0, 0, 0, 1}}
 	must(m.T, netlink.LinkAdd(bridge))
 	must(m.T, netlink.AddrAdd(bridge, &netlink.Addr{IPNet: router.IPNet(netip.MustParsePrefix("10.88.0.1/24"))}))
 	must(m.T, os.WriteFile("/proc/sys/net/ipv4/ip_forward", []byte("1"), 0o644))

@@ -173,8 +173,8 @@ func TestFilterHoldsWithoutTheHostProcess(t *testing.T) {
 			if m.serve(p, ip, name); name != "unknown" {
 				local = append(local, ip)
 				known.Add(podindex.NewPod(&v1.Pod{
-					ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Labels: map[string]string{"app": name}},
-					Spec:       v1.PodSpec{Containers: []v1.Container{{Ports: []v1.ContainerPort{{Name: "sql", ContainerPort: testPort}}}}},
+					Namespace: "ns", Labels: map[string]string{"app": name},
+					Spec: v1.PodSpec{Containers: []v1.Container{{Ports: []v1.ContainerPort{{Name: "sql", ContainerPort: testPort}}}}},
 				}, ip))
 			}
 		}
@@ -187,13 +187,13 @@ func TestFilterHoldsWithoutTheHostProcess(t *testing.T) {
 		exceptions = append(exceptions, fmt.Sprintf("192.168.%d.0/24", i))
 	}
 	policies := netpolicy.New(netpolicy.Compile([]*networkingv1.NetworkPolicy{
-		{ObjectMeta: metav1.ObjectMeta{Namespace: "ns"}, Spec: networkingv1.NetworkPolicySpec{
+		{Namespace: "ns", Spec: networkingv1.NetworkPolicySpec{
 			PodSelector: *app("db"), PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
 			Ingress: []networkingv1.NetworkPolicyIngressRule{{
 				From: []networkingv1.NetworkPolicyPeer{{PodSelector: app("web")}}, Ports: []networkingv1.NetworkPolicyPort{{Port: new(intstr.FromString("sql"))}},
 			}},
 		}},
-		{ObjectMeta: metav1.ObjectMeta{Namespace: "ns"}, Spec: networkingv1.NetworkPolicySpec{
+		{Namespace: "ns", Spec: networkingv1.NetworkPolicySpec{
 			PodSelector: *app("jailed"), PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeEgress},
 			Egress: []networkingv1.NetworkPolicyEgressRule{{
 				To: []networkingv1.NetworkPolicyPeer{{IPBlock: &networkingv1.IPBlock{CIDR: "0.0.0.0/0", Except: exceptions}}},

@@ -29,7 +29,6 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 	v1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
@@ -140,8 +139,8 @@ func (m *machine) inspect() *networkpb.InspectResponse {
 // addService adds a Service with one port for TCP and UDP. A backend with a pod IP is on this host.
 func (m *machine) addService(name, clusterIP string, port int32, backends ...netip.Addr) *v1.Service {
 	namespace, name, _ := strings.Cut(name, "/")
-	service := &v1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: v1.ServiceSpec{ClusterIP: clusterIP, ClusterIPs: []string{clusterIP}}}
-	slice := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Labels: map[string]string{discoveryv1.LabelServiceName: name}}}
+	service := &v1.Service{Namespace: namespace, Name: name, Spec: v1.ServiceSpec{ClusterIP: clusterIP, ClusterIPs: []string{clusterIP}}}
+	slice := &discoveryv1.EndpointSlice{Namespace: namespace, Labels: map[string]string{discoveryv1.LabelServiceName: name}}
 	for _, protocol := range []v1.Protocol{v1.ProtocolTCP, v1.ProtocolUDP} {
 		service.Spec.Ports = append(service.Spec.Ports, v1.ServicePort{Name: string(protocol), Protocol: protocol, Port: port})
 		slice.Ports = append(slice.Ports, discoveryv1.EndpointPort{Name: ptr.To(string(protocol)), Protocol: &protocol, Port: &port})
@@ -387,7 +386,7 @@ func (m *machine) connectTo(p *pod, own, other string, bridge netlink.Link) {
 	file, err := os.Open(p.path)
 	must(m.T, err)
 	defer file.Close()
-	veth := &netlink.Veth{LinkAttrs: netlink.LinkAttrs{Name: p.id, Flags: net.FlagUp}, PeerName: "eth0", PeerNamespace: netlink.NsFd(file.Fd())}
+	veth := &netlink.Veth{Name: p.id, Flags: net.FlagUp, PeerName: "eth0", PeerNamespace: netlink.NsFd(file.Fd())}
 	must(m.T, netlink.LinkAdd(veth))
 	gateway := netip.MustParsePrefix(own)
 	if bridge != nil {

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/capture"
@@ -71,7 +70,7 @@ func (p *peerPath) startNode() (directory *peer.Directory, stop func()) {
 	} {
 		text, err := json.Marshal(record)
 		must(p.T, err)
-		nodes = append(nodes, &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{networkpb.AnnotationPeer: string(text)}}})
+		nodes = append(nodes, &v1.Node{Name: name, Annotations: map[string]string{networkpb.AnnotationPeer: string(text)}})
 	}
 	directory = peer.NewDirectory(nodes, nil, []netip.Prefix{netip.MustParsePrefix("10.252.0.0/16")})
 	ctx, cancel := context.WithCancel(p.Context())

@@ -51,7 +51,7 @@ type sitePeer struct {
 }
 
 func newSite(t *testing.T, cidr string) *testSite {
-	s := &testSite{machine: newMachine(t), lan: &netlink.Bridge{LinkAttrs: netlink.LinkAttrs{Name: "lan", Flags: net.FlagUp}}}
+	s := &testSite{machine: newMachine(t), lan: &netlink.Bridge{Name: "lan", Flags: net.FlagUp}}
 	s.siteCIDR = netip.MustParsePrefix(cidr)
 	s.own = s.siteCIDR.Addr().Next()
 	must(t, os.WriteFile("/proc/sys/net/ipv6/conf/default/accept_dad", []byte("0"), 0o644))

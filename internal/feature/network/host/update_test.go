@@ -153,7 +153,7 @@ func TestAnySequenceOfUpdatesGivesTheFullState(t *testing.T) {
 	m, r, cluster := newMachine(t), rand.New(rand.NewPCG(1, 2)), smallCluster()
 	cluster.HostRoutes = true
 	must(t, os.WriteFile("/etc/resolv.conf", []byte("nameserver 10.244.1.2\n"), 0o644)) // splits the host route to a pod CIDR
-	uplink := &netlink.Veth{LinkAttrs: netlink.LinkAttrs{Name: "lan"}, PeerName: "lan-peer"}
+	uplink := &netlink.Veth{Name: "lan", PeerName: "lan-peer"}
 	must(t, netlink.LinkAdd(uplink))
 	must(t, netlink.LinkSetUp(uplink))
 	subnet, err := netlink.ParseAddr("192.168.5.1/24")

@@ -125,7 +125,7 @@ func builtInHost(cidrs ...string) *report {
 }
 
 func podAt(ip string) []*v1.Pod {
-	return []*v1.Pod{{ObjectMeta: metav1.ObjectMeta{UID: "pod"}, Status: v1.PodStatus{PodIPs: []v1.PodIP{{IP: ip}}}}}
+	return []*v1.Pod{{UID: "pod", Status: v1.PodStatus{PodIPs: []v1.PodIP{{IP: ip}}}}}
 }
 
 func TestPodIPMustBeInThePodCIDRs(t *testing.T) {
@@ -242,5 +242,5 @@ func cluster(serviceCIDRs ...string) *fake.Clientset {
 }
 
 func node(name string, uid types.UID) *v1.Node {
-	return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, UID: uid}}
+	return &v1.Node{Name: name, UID: uid}
 }

@@ -13,7 +13,6 @@ import (
 
 	"google.golang.org/grpc"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
@@ -91,7 +90,7 @@ func TestFlowOfAPodWithAnotherPodsStatusIPRequestsItsOwnPolicies(t *testing.T) {
 }
 
 func TestOfflineHostCanReportOnlyValidIPsOfDesiredPods(t *testing.T) {
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "desired"}}
+	pod := &v1.Pod{UID: "desired"}
 	reported := map[string]string{"10.0.0.2": "desired", "10.0.0.3": "deleted", "10.0.1.2": "desired", "no address": "desired"}
 	got := acceptPods(reported, []*v1.Pod{pod}, func(_ types.UID, addr netip.Addr) error {
 		if !netip.MustParsePrefix("10.0.0.0/24").Contains(addr) {

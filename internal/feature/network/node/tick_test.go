@@ -8,7 +8,6 @@ import (
 	"testing/synctest"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 )
@@ -39,7 +38,7 @@ func TestTickRequestsARebuildOnlyForChangedPods(t *testing.T) {
 		h.expectIdle()
 		h.setPods(podAt("10.251.2.5"))
 		expectRequest("with a pod on the pod network", false)
-		h.setPods([]*v1.Pod{{ObjectMeta: metav1.ObjectMeta{UID: "agent"}, Spec: v1.PodSpec{HostNetwork: true}}})
+		h.setPods([]*v1.Pod{{UID: "agent", Spec: v1.PodSpec{HostNetwork: true}}})
 		expectRequest("with a pod on the host network", true)
 		expectRequest("before the rebuild", true)
 		h.sync()

@@ -54,21 +54,21 @@ func (n *fullNode) Update(ctx context.Context, req *networkpb.UpdateRequest, _ .
 
 func podOn(node, name, ip string) *v1.Pod {
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, UID: types.UID(name), Labels: map[string]string{"app": name}},
-		Spec:       v1.PodSpec{NodeName: node},
-		Status:     v1.PodStatus{Phase: v1.PodRunning, PodIPs: []v1.PodIP{{IP: ip}}},
+		Namespace: "default", Name: name, UID: types.UID(name), Labels: map[string]string{"app": name},
+		Spec:   v1.PodSpec{NodeName: node},
+		Status: v1.PodStatus{Phase: v1.PodRunning, PodIPs: []v1.PodIP{{IP: ip}}},
 	}
 }
 
 func machineAt(name, ip, version string, podCIDRs ...string) *v1.Node {
-	return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1.NodeSpec{PodCIDRs: podCIDRs}, Status: v1.NodeStatus{
+	return &v1.Node{Name: name, Spec: v1.NodeSpec{PodCIDRs: podCIDRs}, Status: v1.NodeStatus{
 		Addresses: []v1.NodeAddress{{Type: v1.NodeInternalIP, Address: ip}}, NodeInfo: v1.NodeSystemInfo{KubeletVersion: version},
 	}}
 }
 
 // isolating returns a policy that admits only the listed apps to an app.
 func isolating(app string, from ...string) *networkingv1.NetworkPolicy {
-	policy := &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: app}, Spec: networkingv1.NetworkPolicySpec{
+	policy := &networkingv1.NetworkPolicy{Namespace: "default", Name: app, Spec: networkingv1.NetworkPolicySpec{
 		PodSelector: metav1.LabelSelector{MatchLabels: map[string]string{"app": app}}, PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
 	}}
 	for _, client := range from {

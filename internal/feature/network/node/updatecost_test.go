@@ -11,7 +11,6 @@ import (
 	"testing/synctest"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 )
@@ -24,7 +23,7 @@ func updateAllocations(t *testing.T, namespaces int) (fewest uint64) {
 		for i := range namespaces {
 			policy := isolating("db", "web")
 			policy.Namespace = fmt.Sprint("team-", i)
-			objects = append(objects, policy, &v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: policy.Namespace}})
+			objects = append(objects, policy, &v1.Namespace{Name: policy.Namespace})
 			subnet := fmt.Sprintf("10.%d.%d.", 100+i/256, i%256)
 			objects = append(objects,
 				machineAt(policy.Namespace, fmt.Sprintf("172.16.%d.%d", i/256, i%256), "v1.37.0", subnet+"0/24"),

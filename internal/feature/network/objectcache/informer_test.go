@@ -31,17 +31,15 @@ const podCount = 3*typedwatch.PageSize + 1
 // deploymentPod returns a running pod with two containers, of about 7 KiB in protobuf.
 func deploymentPod(i int) v1.Pod {
 	pod := v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: fmt.Sprint("team-", i%200), Name: fmt.Sprintf("checkout-7d9c6b5f4d-%05d", i),
-			UID: types.UID(fmt.Sprintf("5e0c9a52-7b1d-4c6e-9f30-%012d", i)), ResourceVersion: "1",
-			Labels: map[string]string{
-				"app.kubernetes.io/name": "checkout", "app.kubernetes.io/instance": "checkout-production", "app.kubernetes.io/version": "1.24.3",
-				"app.kubernetes.io/managed-by": "Helm", "pod-template-hash": "7d9c6b5f4d",
-			},
-			Annotations: map[string]string{"checksum/config": fmt.Sprintf("%064d", i), "prometheus.io/scrape": "true"},
+		Namespace: fmt.Sprint("team-", i%200), Name: fmt.Sprintf("checkout-7d9c6b5f4d-%05d", i),
+		UID: types.UID(fmt.Sprintf("5e0c9a52-7b1d-4c6e-9f30-%012d", i)), ResourceVersion: "1",
+		Labels: map[string]string{
+			"app.kubernetes.io/name": "checkout", "app.kubernetes.io/instance": "checkout-production", "app.kubernetes.io/version": "1.24.3",
+			"app.kubernetes.io/managed-by": "Helm", "pod-template-hash": "7d9c6b5f4d",
 		},
-		Spec:   v1.PodSpec{NodeName: fmt.Sprint("worker-", i/50), Volumes: []v1.Volume{{Name: "config"}, {Name: "kube-api-access"}}, Tolerations: make([]v1.Toleration, 2)},
-		Status: v1.PodStatus{Phase: v1.PodRunning, PodIPs: []v1.PodIP{{IP: fmt.Sprintf("10.244.%d.%d", i>>8&255, i&255)}}, Conditions: make([]v1.PodCondition, 5)},
+		Annotations: map[string]string{"checksum/config": fmt.Sprintf("%064d", i), "prometheus.io/scrape": "true"},
+		Spec:        v1.PodSpec{NodeName: fmt.Sprint("worker-", i/50), Volumes: []v1.Volume{{Name: "config"}, {Name: "kube-api-access"}}, Tolerations: make([]v1.Toleration, 2)},
+		Status:      v1.PodStatus{Phase: v1.PodRunning, PodIPs: []v1.PodIP{{IP: fmt.Sprintf("10.244.%d.%d", i>>8&255, i&255)}}, Conditions: make([]v1.PodCondition, 5)},
 	}
 	for _, manager := range []string{"kube-controller-manager", "kubelet"} {
 		fields := &metav1.FieldsV1{}
@@ -75,7 +73,7 @@ type podServer struct {
 func (s *podServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	query := r.URL.Query()
 	first, _ := strconv.Atoi(query.Get("continue"))
-	list, end := &v1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: "1"}}, podCount
+	list, end := &v1.PodList{ResourceVersion: "1"}, podCount
 	if limit, _ := strconv.Atoi(query.Get("limit")); limit > 0 && query.Get("resourceVersion") != "0" && first+limit < end {
 		end, list.Continue = first+limit, strconv.Itoa(first+limit)
 	}

@@ -80,7 +80,7 @@ func (n *Nodes) relist(ctx context.Context, _ metav1.ListOptions) (runtime.Objec
 	n.nodes, n.version = next, version
 	n.MarkSynced()
 	n.publish()
-	return &v1.NodeList{ListMeta: metav1.ListMeta{ResourceVersion: version}}, nil
+	return &v1.NodeList{ResourceVersion: version}, nil
 }
 
 func (n *Nodes) put(node *v1.Node) {

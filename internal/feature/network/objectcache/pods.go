@@ -105,7 +105,7 @@ func (p *Pods) relist(ctx context.Context, _ metav1.ListOptions) (runtime.Object
 	p.index, p.version = next, version
 	p.MarkSynced()
 	p.publish()
-	return &v1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: version}}, nil
+	return &v1.PodList{ResourceVersion: version}, nil
 }
 
 // recordsOf returns a pod's records, sorted by address.

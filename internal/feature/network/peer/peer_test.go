@@ -43,15 +43,14 @@ func nodeOf(t *testing.T, name string, created int64, record Record, cidrs ...st
 	record.Version = RecordVersion
 	text, err := json.Marshal(record)
 	must(t, err)
-	return &v1.Node{ObjectMeta: metav1.ObjectMeta{
-		Name: name, CreationTimestamp: metav1.NewTime(time.Unix(created, 0)), Annotations: map[string]string{networkpb.AnnotationPeer: string(text)},
-	}}
+	return &v1.Node{
+		Name: name, CreationTimestamp: metav1.NewTime(time.Unix(created, 0)), Annotations: map[string]string{networkpb.AnnotationPeer: string(text)}}
 }
 
 func leaseOf(named, block, holder string) *coordinationv1.Lease {
 	return &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Name: networkpb.LeaseName(netip.MustParsePrefix(named)), Annotations: map[string]string{networkpb.LabelPodCIDR: block}},
-		Spec:       coordinationv1.LeaseSpec{HolderIdentity: &holder},
+		Name: networkpb.LeaseName(netip.MustParsePrefix(named)), Annotations: map[string]string{networkpb.LabelPodCIDR: block},
+		Spec: coordinationv1.LeaseSpec{HolderIdentity: &holder},
 	}
 }
 
@@ -94,7 +93,7 @@ func TestNodeCannotTakeAnotherNodesAddresses(t *testing.T) {
 		nodeOf(t, "holder", 5, Record{}, "10.251.1.0/24"), nodeOf(t, "thief", 1, Record{}, "10.251.1.0/24", "10.251.1.128/25"),
 		nodeOf(t, "greedy", 2, Record{}, "10.251.0.0/16", "10.96.0.0/24"),
 		nodeOf(t, "old", 3, Record{}, "10.251.8.0/22"), nodeOf(t, "new", 4, Record{}, "10.251.9.0/24"),
-		{ObjectMeta: metav1.ObjectMeta{Name: "kubelet"}},
+		{Name: "kubelet"},
 	}, []*coordinationv1.Lease{
 		leaseOf("10.251.1.0/24", "10.251.1.0/24", "holder"), leaseOf("10.251.2.0/24", "10.251.1.0/24", "thief"), leaseOf("10.251.0.0/24", "10.251.0.0/16", "greedy"),
 	}, pool)

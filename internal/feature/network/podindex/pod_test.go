@@ -9,14 +9,13 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 )
 
 func TestLabelsMatchAsTheOriginalsDo(t *testing.T) {
 	for _, set := range []labels.Set{nil, {"app": ""}, {"app": "web", "tier": "db"}, {"example.com/app": "web", "apps": "app"}} {
-		pod := NewPod(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: set}}, netip.Addr{})
+		pod := NewPod(&v1.Pod{Labels: set}, netip.Addr{})
 		for _, text := range []string{"", "app", "!app", "app=", "app=web", "app=we", "app notin (web)", "app,tier=db"} {
 			selector, err := labels.Parse(text)
 			if err != nil {
@@ -32,7 +31,7 @@ func TestLabelsMatchAsTheOriginalsDo(t *testing.T) {
 func TestUIDOfAnyFormIsKept(t *testing.T) {
 	index := New()
 	for _, uid := range []types.UID{"5e0c9a52-7b1d-4c6e-9f30-0123456789ab", "5e0c9a527b1d4c6e9f300123456789ab", "static"} {
-		index.Add(NewPod(&v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: uid}}, netip.Addr{}))
+		index.Add(NewPod(&v1.Pod{UID: uid}, netip.Addr{}))
 		if found := index.Of("", uid); len(found) != 1 || found[0].UID() != uid {
 			t.Errorf("the records of %q are %v", uid, found)
 		}

@@ -30,16 +30,15 @@ func limitBandwidth(veth netlink.Link, ifbName string, ingress, egress uint64) e
 		func() error { return netlink.LinkSetUp(ifb) },
 		func() error { return netlink.QdiscAdd(tokenBucket(ifb, egress)) },
 		func() error {
-			return netlink.QdiscAdd(&netlink.Ingress{QdiscAttrs: netlink.QdiscAttrs{
+			return netlink.QdiscAdd(&netlink.Ingress{
 				LinkIndex: veth.Attrs().Index,
 				Handle:    handle,
-				Parent:    netlink.HANDLE_INGRESS,
-			}})
+				Parent:    netlink.HANDLE_INGRESS})
 		},
 		func() error {
 			return netlink.FilterAdd(&netlink.U32{
-				FilterAttrs: netlink.FilterAttrs{LinkIndex: veth.Attrs().Index, Parent: handle, Priority: 1, Protocol: unix.ETH_P_ALL},
-				Actions:     []netlink.Action{netlink.NewMirredAction(ifb.Index)},
+				LinkIndex: veth.Attrs().Index, Parent: handle, Priority: 1, Protocol: unix.ETH_P_ALL,
+				Actions: []netlink.Action{netlink.NewMirredAction(ifb.Index)},
 			})
 		},
 	} {
@@ -56,7 +55,7 @@ func tokenBucket(link netlink.Link, bitsPerSecond uint64) *netlink.Tbf {
 	rate := max(bitsPerSecond/8, 1)
 	burst := uint32(min(max(rate/20, minBurst), math.MaxUint32/4))
 	return &netlink.Tbf{
-		QdiscAttrs: netlink.QdiscAttrs{LinkIndex: link.Attrs().Index, Handle: netlink.MakeHandle(1, 0), Parent: netlink.HANDLE_ROOT},
-		Rate:       rate, Buffer: netlink.Xmittime(rate, burst), Limit: max(2*burst, 128<<10),
+		LinkIndex: link.Attrs().Index, Handle: netlink.MakeHandle(1, 0), Parent: netlink.HANDLE_ROOT,
+		Rate: rate, Buffer: netlink.Xmittime(rate, burst), Limit: max(2*burst, 128<<10),
 	}
 }

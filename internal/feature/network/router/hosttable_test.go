@@ -28,7 +28,7 @@ func hostTableInputs() (inputs []hostTableInput) {
 	builtIn := Config{PodCIDRs: []netip.Prefix{netip.MustParsePrefix("10.251.7.0/24"), netip.MustParsePrefix("fd74:6f6d:626f:7::/64")}}
 	for _, restricted := range []bool{false, true} {
 		for _, in := range []hostTableInput{
-			{Config: Config{Bridge: "cni0"}},
+			{Bridge: "cni0"},
 			{Config: builtIn},
 			{Config: builtIn, pods: pods, local: []term{destinationIsLocal()}},
 			{Config: builtIn, pods: pods, local: []term{destinationIn(localhost), destinationIn(netip.MustParsePrefix("192.0.2.1/32"))}},

@@ -170,7 +170,7 @@ func tryVeth(*nftables.Conn) error {
 }
 
 func tryVXLAN(*nftables.Conn) error {
-	return netlink.LinkAdd(&netlink.Vxlan{LinkAttrs: netlink.LinkAttrs{Name: siteLink, TxQLen: -1}, VxlanId: siteVNI})
+	return netlink.LinkAdd(&netlink.Vxlan{Name: siteLink, TxQLen: -1, VxlanId: siteVNI})
 }
 
 func tryPolicyRouting(f *family) func(*nftables.Conn) error {

@@ -175,7 +175,7 @@ func newRouterNamespace() (*Namespace, error) {
 // SetLoopbackUp enables the loopback interface of the current namespace.
 func SetLoopbackUp() error { return netlink.LinkSetUp(loopback) }
 
-var loopback = &netlink.Device{LinkAttrs: netlink.LinkAttrs{Index: 1, Name: "lo"}}
+var loopback = &netlink.Device{Index: 1, Name: "lo"}
 
 // Remove deletes the router and everything that it added to the host. IP forwarding stays enabled, because other software may
 // have come to depend on it.

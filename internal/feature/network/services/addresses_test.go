@@ -110,7 +110,7 @@ func TestEgressKeepsTheForbiddenAddresses(t *testing.T) {
 
 func TestHeadlessEndpointWithItsOwnAddressIsOpenOnAllPorts(t *testing.T) {
 	machine := func(name, address, version string) *v1.Node {
-		return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: v1.NodeStatus{
+		return &v1.Node{Name: name, Status: v1.NodeStatus{
 			Addresses: []v1.NodeAddress{{Address: address}}, NodeInfo: v1.NodeSystemInfo{KubeletVersion: version},
 		}}
 	}
@@ -140,7 +140,7 @@ func TestHostUsesItsReadyPodsDespiteStaleSlices(t *testing.T) {
 	for i, name := range []string{"serving", "failing", "gated", "deleted"} {
 		e := pod(fmt.Sprint("10.251.7.", i+2), "local", "unready")
 		e.TargetRef.Name, e.Conditions.Terminating = name, new(name == "deleted")
-		own := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: v1.PodStatus{PodIPs: []v1.PodIP{{IP: e.Addresses[0]}}}}
+		own := &v1.Pod{Name: name, Status: v1.PodStatus{PodIPs: []v1.PodIP{{IP: e.Addresses[0]}}}}
 		if name != "failing" {
 			own.Status.Conditions = []v1.PodCondition{{Type: v1.ContainersReady, Status: v1.ConditionTrue}, {Type: v1.PodReady, Status: v1.ConditionFalse}}
 		}

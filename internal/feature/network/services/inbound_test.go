@@ -11,7 +11,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
@@ -66,7 +65,7 @@ func TestPodsAndNodePortsByAddress(t *testing.T) {
 	web.Spec.Ports[0].NodePort = 30080
 	in.Services, in.Slices = []*v1.Service{web}, []*discoveryv1.EndpointSlice{sliceOf(web, endpoints{pod("10.244.0.5")}, 80)}
 	in.Nodes = []*v1.Node{{
-		ObjectMeta: metav1.ObjectMeta{Name: "worker"}, Spec: v1.NodeSpec{PodCIDRs: []string{"10.244.0.0/24"}},
+		Name: "worker", Spec: v1.NodeSpec{PodCIDRs: []string{"10.244.0.0/24"}},
 		Status: v1.NodeStatus{Addresses: []v1.NodeAddress{{Type: v1.NodeInternalIP, Address: "192.0.2.7"}}},
 	}}
 	var pods []*v1.Pod

@@ -73,7 +73,7 @@ func (w *world) newPod(node string) *v1.Pod {
 	ip := oneOf(w, endpointIPs...)
 	ready := v1.PodCondition{Type: v1.ContainersReady, Status: oneOf(w, v1.ConditionTrue, v1.ConditionFalse)}
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: ip}, Spec: v1.PodSpec{NodeName: node},
+		Namespace: "default", Name: ip, Spec: v1.PodSpec{NodeName: node},
 		Status: v1.PodStatus{PodIPs: []v1.PodIP{{IP: ip}}, Conditions: []v1.PodCondition{ready}},
 	}
 }

@@ -9,14 +9,13 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 func ordinaryNode(name string, port int32, kind v1.NodeAddressType, addresses ...string) *v1.Node {
-	node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	node := &v1.Node{Name: name}
 	node.Status.DaemonEndpoints.KubeletEndpoint.Port = port
 	for _, address := range addresses {
 		node.Status.Addresses = append(node.Status.Addresses, v1.NodeAddress{Type: kind, Address: address})

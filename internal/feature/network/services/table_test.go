@@ -12,7 +12,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -26,7 +25,7 @@ const (
 type endpoints = []discoveryv1.Endpoint
 
 func service(name, ip string, ports ...int32) *v1.Service {
-	s := &v1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name}, Spec: v1.ServiceSpec{ClusterIP: ip, ClusterIPs: []string{ip}}}
+	s := &v1.Service{Namespace: "default", Name: name, Spec: v1.ServiceSpec{ClusterIP: ip, ClusterIPs: []string{ip}}}
 	for _, port := range ports {
 		s.Spec.Ports = append(s.Spec.Ports, v1.ServicePort{Port: port})
 	}
@@ -35,7 +34,7 @@ func service(name, ip string, ports ...int32) *v1.Service {
 
 func sliceOf(s *v1.Service, all endpoints, ports ...int32) *discoveryv1.EndpointSlice {
 	slice := &discoveryv1.EndpointSlice{
-		ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Labels: map[string]string{discoveryv1.LabelServiceName: s.Name}}, Endpoints: all,
+		Namespace: s.Namespace, Labels: map[string]string{discoveryv1.LabelServiceName: s.Name}, Endpoints: all,
 	}
 	for _, port := range ports {
 		slice.Ports = append(slice.Ports, discoveryv1.EndpointPort{Port: &port})

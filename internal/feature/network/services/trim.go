@@ -15,9 +15,7 @@ import (
 // Trim returns a Service without the large fields that this package does not read, because a cluster may have thousands.
 func Trim(s *v1.Service) *v1.Service {
 	trimmed := &v1.Service{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: s.Namespace, Name: s.Name, ResourceVersion: s.ResourceVersion, CreationTimestamp: s.CreationTimestamp,
-		},
+		Namespace: s.Namespace, Name: s.Name, ResourceVersion: s.ResourceVersion, CreationTimestamp: s.CreationTimestamp,
 		Spec:   s.Spec,
 		Status: v1.ServiceStatus{LoadBalancer: s.Status.LoadBalancer},
 	}

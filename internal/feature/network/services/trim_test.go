@@ -14,7 +14,7 @@ import (
 func TestTrimKeepsOnlyTheLabelsThatIdentifyTheDNSService(t *testing.T) {
 	labels := map[string]string{"k8s-app": "kube-dns"}
 	dns := &v1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "dns", Labels: labels, Annotations: labels},
+		Namespace: metav1.NamespaceSystem, Name: "dns", Labels: labels, Annotations: labels,
 		Spec: v1.ServiceSpec{
 			ClusterIPs: []string{"10.96.0.10"}, Ports: []v1.ServicePort{{Port: dnsPort, Protocol: v1.ProtocolUDP}}, Selector: labels,
 		},

@@ -54,7 +54,7 @@ func applyAll(t testing.TB, d *decoder, data []byte) state {
 
 func TestNodeRebuildsEachState(t *testing.T) {
 	machine := func(name, cidr string) *v1.Node {
-		return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1.NodeSpec{PodCIDRs: []string{cidr}}}
+		return &v1.Node{Name: name, Spec: v1.NodeSpec{PodCIDRs: []string{cidr}}}
 	}
 	first := stateOf(3000)
 	first.nodes = &objectcache.NodeSet{"a": machine("a", "10.0.0.0/24"), "b": machine("b", "10.0.1.0/24")}

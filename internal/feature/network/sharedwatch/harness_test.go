@@ -38,14 +38,12 @@ func podAddress(i int) netip.Addr { return netip.AddrFrom4([4]byte{10, 244, byte
 
 func testPod(i int, app string) *v1.Pod {
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "shop",
-			Name:      fmt.Sprint("pod-", i),
-			UID:       types.UID(fmt.Sprintf("00000000-0000-4000-8000-%012d", i)),
-			Labels:    map[string]string{"app": app},
-		},
-		Spec:   v1.PodSpec{NodeName: fmt.Sprint("worker-", i%7)},
-		Status: v1.PodStatus{PodIPs: []v1.PodIP{{IP: podAddress(i).String()}}},
+		Namespace: "shop",
+		Name:      fmt.Sprint("pod-", i),
+		UID:       types.UID(fmt.Sprintf("00000000-0000-4000-8000-%012d", i)),
+		Labels:    map[string]string{"app": app},
+		Spec:      v1.PodSpec{NodeName: fmt.Sprint("worker-", i%7)},
+		Status:    v1.PodStatus{PodIPs: []v1.PodIP{{IP: podAddress(i).String()}}},
 	}
 }
 
@@ -61,7 +59,7 @@ type cluster struct {
 }
 
 func newCluster(t *testing.T) *cluster {
-	secret := &v1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: secretName.Namespace, Name: secretName.Name}}
+	secret := &v1.Secret{Namespace: secretName.Namespace, Name: secretName.Name}
 	c := &cluster{T: t, objects: fake.NewSimpleClientset(secret, testPod(1, "first")).Tracker()}
 	c.version.Store(1000)
 	t.Cleanup(c.running.Wait)

@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
-	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 )
 
 func TestOnlyARecordedAbsenceIsNotFound(t *testing.T) {
@@ -37,7 +36,7 @@ func TestOnlyARecordedAbsenceIsNotFound(t *testing.T) {
 }
 
 func TestNodeEntryKeepsTheEvictionPolicy(t *testing.T) {
-	want := Node{Name: "edge", Pods: settings.Pods{ResolvConf: new(""), Eviction: evict.DefaultPolicy()}}
+	want := Node{Name: "edge", ResolvConf: new(""), Eviction: evict.DefaultPolicy()}
 	data, err := Encode(want, nil)
 	must(t, err)
 	if got, err := Decode[Node](data); err != nil || !equality.Semantic.DeepEqual(got, want) {
@@ -46,7 +45,7 @@ func TestNodeEntryKeepsTheEvictionPolicy(t *testing.T) {
 }
 
 func TestPodsSkipsPartiallyReadableEntries(t *testing.T) {
-	want := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "a", UID: "a"}, Spec: v1.PodSpec{Hostname: "h"}, Status: v1.PodStatus{Phase: v1.PodRunning}}
+	want := &v1.Pod{Name: "a", UID: "a", Spec: v1.PodSpec{Hostname: "h"}, Status: v1.PodStatus{Phase: v1.PodRunning}}
 	stored := want.DeepCopy()
 	stored.ResourceVersion, stored.ManagedFields = "7", []metav1.ManagedFieldsEntry{{Manager: "kubectl"}}
 	data, err := EncodePod(stored)
@@ -65,7 +64,7 @@ func TestPodsSkipsPartiallyReadableEntries(t *testing.T) {
 }
 
 func TestKeysAreValidAndDistinct(t *testing.T) {
-	a, b := &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "a"}}, &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "b"}}
+	a, b := &v1.Pod{UID: "a"}, &v1.Pod{UID: "b"}
 	seen := map[string]bool{}
 	for i, key := range []string{
 		NodeKey, NetworkKey, PodKey("0b0e2f6c-8d2f-4c0e-9d55-3f1f6a2b7c11"),

@@ -10,7 +10,6 @@ import (
 	"path"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
@@ -18,7 +17,7 @@ import (
 
 // EncodeStatus returns a pod's journal record: its name, UID and status. DecodePod reads it.
 func EncodeStatus(pod *v1.Pod) ([]byte, error) {
-	return EncodePod(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID}, Status: pod.Status})
+	return EncodePod(&v1.Pod{Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID, Status: pod.Status})
 }
 
 // PutStatus replaces a pod's journal record. The record outlives the pod's directory.

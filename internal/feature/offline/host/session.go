@@ -11,7 +11,6 @@ import (
 	"sync"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
@@ -97,8 +96,8 @@ func startSession(ctx context.Context, o Options, j *journal, now nodeClock) (*S
 func (s *Session) engineOptions(stored objects) lifecycle.Options {
 	n := s.Node
 	node := &v1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: n.Name, Labels: n.Labels},
-		Status:     v1.NodeStatus{Capacity: n.Capacity, Allocatable: n.Allocatable},
+		Name: n.Name, Labels: n.Labels,
+		Status: v1.NodeStatus{Capacity: n.Capacity, Allocatable: n.Allocatable},
 	}
 	return lifecycle.Options{
 		Source: s.pods, Sink: s.pods, Objects: stored, Profiles: stored, RuntimeClasses: stored, Recorder: recorder{s.Logger, s.pods},

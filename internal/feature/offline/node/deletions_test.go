@@ -13,8 +13,8 @@ import (
 )
 
 func TestCheckpointKeepsADeletionUntilTheEngineHasIt(t *testing.T) {
-	running := &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "shop"}}
-	deleted := &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "shop", DeletionTimestamp: new(metav1.Now())}}
+	running := &v1.Pod{UID: "shop"}
+	deleted := &v1.Pod{UID: "shop", DeletionTimestamp: new(metav1.Now())}
 	var d deletions
 	_, markEarlier := d.apply([]*v1.Pod{running})
 	d.add(deleted)

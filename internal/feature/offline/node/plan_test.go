@@ -27,7 +27,7 @@ import (
 
 func podWith(t *testing.T, name, spec string) *v1.Pod {
 	t.Helper()
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, UID: types.UID(name)}}
+	pod := &v1.Pod{Namespace: "shop", Name: name, UID: types.UID(name)}
 	if err := yaml.UnmarshalStrict([]byte(spec), &pod.Spec); err != nil {
 		t.Fatal(err)
 	}

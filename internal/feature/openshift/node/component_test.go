@@ -36,13 +36,11 @@ func TestOnlyOpenShiftsOwnDaemonSetsAreSubstituted(t *testing.T) {
 		"a DaemonSet for a host": {namespace: "openshift-dns", kind: "DaemonSet", taint: "virtual-kubelet.io/provider"},
 	} {
 		pod := &v1.Pod{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace:       c.namespace,
-				Labels:          map[string]string{"k8s-app": c.app},
-				Annotations:     map[string]string{agents.AnnotationRun: c.override},
-				OwnerReferences: []metav1.OwnerReference{{Kind: c.kind, Controller: new(true)}},
-			},
-			Spec: v1.PodSpec{Tolerations: []v1.Toleration{{Key: c.taint, Operator: v1.TolerationOpExists}}},
+			Namespace:       c.namespace,
+			Labels:          map[string]string{"k8s-app": c.app},
+			Annotations:     map[string]string{agents.AnnotationRun: c.override},
+			OwnerReferences: []metav1.OwnerReference{{Kind: c.kind, Controller: new(true)}},
+			Spec:            v1.PodSpec{Tolerations: []v1.Toleration{{Key: c.taint, Operator: v1.TolerationOpExists}}},
 		}
 		got := env.EngineOptions.Admit.Admit(pod, admission.Facts{})
 		if got.Substituted != c.substituted || !c.substituted && got != ofNextCheck {

@@ -38,7 +38,7 @@ type slot struct {
 
 func newSlot(t *testing.T) *slot {
 	s := &slot{T: t, linkAt: time.Now(), client: fake.NewSimpleClientset(
-		&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "burst-0"}}, &v1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "burst-link"}},
+		&v1.Node{Name: "burst-0"}, &v1.Service{Namespace: "ns", Name: "burst-link"},
 	)}
 	env := &component.Env{
 		Status: s, Client: s.client, Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler), LinkChanged: func() time.Time { return s.linkAt },
@@ -114,8 +114,8 @@ func TestHostWithoutIPv4GetsTheIPv6AddressOfALoadBalancer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSlot(t)
 		service := &v1.Service{
-			ObjectMeta: metav1.ObjectMeta{Name: "burst-link", Namespace: "ns"},
-			Spec:       v1.ServiceSpec{Type: v1.ServiceTypeLoadBalancer, Ports: []v1.ServicePort{{Name: "link", Port: 8470}}},
+			Name: "burst-link", Namespace: "ns",
+			Spec: v1.ServiceSpec{Type: v1.ServiceTypeLoadBalancer, Ports: []v1.ServicePort{{Name: "link", Port: 8470}}},
 		}
 		service.Status.LoadBalancer.Ingress = []v1.LoadBalancerIngress{{IP: "2001:db8::80"}, {IP: "192.0.2.80"}}
 		if _, err := s.client.CoreV1().Services("ns").Update(t.Context(), service, metav1.UpdateOptions{}); err != nil {

@@ -32,8 +32,8 @@ func newSlotWithNodePort(t *testing.T) *slot {
 	s := newSlot(t)
 	t.Cleanup(s.announcer.nodePorts.watch.Wait)
 	service := &v1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "burst-link"},
-		Spec:       v1.ServiceSpec{Type: v1.ServiceTypeLoadBalancer, Ports: []v1.ServicePort{{Name: "link", NodePort: 30470}}},
+		Namespace: "ns", Name: "burst-link",
+		Spec: v1.ServiceSpec{Type: v1.ServiceTypeLoadBalancer, Ports: []v1.ServicePort{{Name: "link", NodePort: 30470}}},
 	}
 	if _, err := s.client.CoreV1().Services("ns").Update(t.Context(), service, metav1.UpdateOptions{}); err != nil {
 		t.Fatal(err)
@@ -42,7 +42,7 @@ func newSlotWithNodePort(t *testing.T) *slot {
 }
 
 func (s *slot) addWorker(number int) {
-	node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("worker-", number)}}
+	node := &v1.Node{Name: fmt.Sprint("worker-", number)}
 	node.Status.Addresses = []v1.NodeAddress{{Type: v1.NodeInternalIP, Address: fmt.Sprint("192.0.2.", number)}}
 	if err := s.client.Tracker().Add(node); err != nil {
 		s.Fatal(err)
@@ -73,7 +73,7 @@ func TestNodeCacheRequestsOnlyOrdinaryNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSlotWithNodePort(t)
 		for name, labels := range map[string]map[string]string{"burst-1": {"tombolo.dev/pool": "burst"}, "edge": {"type": "virtual-kubelet"}} {
-			if err := s.client.Tracker().Add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: labels}}); err != nil {
+			if err := s.client.Tracker().Add(&v1.Node{Name: name, Labels: labels}); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/fake"
 )
@@ -40,8 +39,8 @@ func TestEndpoint(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			service := &v1.Service{
-				ObjectMeta: metav1.ObjectMeta{Namespace: "tombolo", Name: "shore-burst-link"},
-				Spec:       v1.ServiceSpec{Type: v1.ServiceTypeLoadBalancer, Ports: []v1.ServicePort{{Name: "link", Port: 9000}}},
+				Namespace: "tombolo", Name: "shore-burst-link",
+				Spec: v1.ServiceSpec{Type: v1.ServiceTypeLoadBalancer, Ports: []v1.ServicePort{{Name: "link", Port: 9000}}},
 			}
 			tc.change(service)
 			got, err := Endpoint(t.Context(), fake.NewClientset(service), types.NamespacedName{Namespace: "tombolo", Name: "shore-burst"})

@@ -10,7 +10,6 @@ import (
 	"slices"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 )
 
@@ -56,7 +55,7 @@ func Fallbacks(ctx context.Context, client kubernetes.Interface, service *v1.Ser
 
 // TrimNode returns the fields of a Node that Fallbacks reads. A heartbeat changes none of them.
 func TrimNode(node *v1.Node) *v1.Node {
-	trimmed := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: node.Name, Labels: node.Labels, CreationTimestamp: node.CreationTimestamp}}
+	trimmed := &v1.Node{Name: node.Name, Labels: node.Labels, CreationTimestamp: node.CreationTimestamp}
 	trimmed.Spec.Unschedulable = node.Spec.Unschedulable
 	trimmed.Status.Addresses = node.Status.Addresses
 	trimmed.Status.NodeInfo.KubeletVersion = node.Status.NodeInfo.KubeletVersion

@@ -30,7 +30,7 @@ func TestFallbacksStartWithTheNodesThatServeThePort(t *testing.T) {
 			t.Fatal(err, listErr)
 		}
 		for i := range tc.cordoned {
-			node := v1.Node{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("blue-", i)}, Spec: v1.NodeSpec{Unschedulable: true}}
+			node := v1.Node{Name: fmt.Sprint("blue-", i), Spec: v1.NodeSpec{Unschedulable: true}}
 			node.Status.Conditions = []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue}}
 			node.Status.Addresses = []v1.NodeAddress{{Type: v1.NodeInternalIP, Address: fmt.Sprint("10.0.1.", i)}}
 			list.Items = append(list.Items, node)

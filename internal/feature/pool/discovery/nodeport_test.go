@@ -24,7 +24,7 @@ var poolSecret = types.NamespacedName{Namespace: "tombolo", Name: "burst"}
 // clusterWithoutBalancer has a Service with the node port 30470, whose only pod is on the node "young".
 func clusterWithoutBalancer(policy v1.ServiceExternalTrafficPolicy) *fake.Clientset {
 	node := func(name, ip string, age time.Duration) *v1.Node {
-		n := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, CreationTimestamp: metav1.NewTime(time.Now().Add(-age))}}
+		n := &v1.Node{Name: name, CreationTimestamp: metav1.NewTime(time.Now().Add(-age))}
 		n.Status.Conditions = []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue}}
 		n.Status.Addresses = []v1.NodeAddress{
 			{Type: v1.NodeInternalIP, Address: ip}, {Type: v1.NodeInternalIP, Address: "fd00::1"}, {Type: v1.NodeHostName, Address: name},

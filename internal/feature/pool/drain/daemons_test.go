@@ -22,8 +22,8 @@ import (
 func daemonPod(name string, priority int32, grace int64) *v1.Pod {
 	owners := []metav1.OwnerReference{{Kind: "DaemonSet", Controller: new(true)}}
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "app", Name: name, UID: types.UID(name), OwnerReferences: owners},
-		Spec:       v1.PodSpec{Priority: &priority, TerminationGracePeriodSeconds: &grace},
+		Namespace: "app", Name: name, UID: types.UID(name), OwnerReferences: owners,
+		Spec: v1.PodSpec{Priority: &priority, TerminationGracePeriodSeconds: &grace},
 	}
 }
 
@@ -42,7 +42,7 @@ func TestDaemonsStep(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			exempt := daemonPod("exempt", 0, 30)
 			exempt.Annotations = map[string]string{annotationDaemonEviction: "false"}
-			node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}}
+			node := &v1.Node{Name: "n"}
 			client := fake.NewSimpleClientset(node, exempt, daemonPod("logs", 0, 3600), daemonPod("csi", criticalPriority, 10))
 			var steps []string
 			var elapsed time.Duration
@@ -81,7 +81,7 @@ func TestDaemonsStep(t *testing.T) {
 
 func TestDefersEndsWithCordonOrDeadline(t *testing.T) {
 	pod, now := daemonPod("logs", 0, 30), time.Now()
-	client := fake.NewSimpleClientset(pod, &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}, Spec: v1.NodeSpec{Unschedulable: true}})
+	client := fake.NewSimpleClientset(pod, &v1.Node{Name: "n", Spec: v1.NodeSpec{Unschedulable: true}})
 	if _, err := new(Daemons).Step(t.Context(), Node{Client: client, Name: "n"}, Evict, false, now); err != nil {
 		t.Fatal(err)
 	}

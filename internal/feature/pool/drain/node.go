@@ -131,7 +131,7 @@ func Terminate(ctx context.Context, client kubernetes.Interface, pod *v1.Pod, mo
 	options.GracePeriodSeconds = graceSeconds
 	if mode == Evict {
 		err = client.CoreV1().Pods(pod.Namespace).EvictV1(ctx, &policyv1.Eviction{
-			ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name}, DeleteOptions: options,
+			Namespace: pod.Namespace, Name: pod.Name, DeleteOptions: options,
 		})
 	} else {
 		markDisrupted(ctx, client, pod, now)

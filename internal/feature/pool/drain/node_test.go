@@ -24,7 +24,7 @@ func TestStep(t *testing.T) {
 		p.OwnerReferences = []metav1.OwnerReference{{Kind: "DaemonSet", Controller: new(true)}}
 	}
 	claim := func(p *v1.Pod) {
-		p.Spec.Volumes = []v1.Volume{{VolumeSource: v1.VolumeSource{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{}}}}
+		p.Spec.Volumes = []v1.Volume{{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{}}}
 	}
 	mirror := func(p *v1.Pod) { p.Annotations = map[string]string{v1.MirrorPodAnnotationKey: ""} }
 	finished := func(p *v1.Pod) { p.Status.Phase = v1.PodSucceeded }
@@ -49,11 +49,11 @@ func TestStep(t *testing.T) {
 		"DaemonSet pod with a claim": {edits: []func(*v1.Pod){daemon, claim}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "app", Name: "web", UID: "uid"}}
+			pod := &v1.Pod{Namespace: "app", Name: "web", UID: "uid"}
 			for _, edit := range c.edits {
 				edit(pod)
 			}
-			node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}, Status: v1.NodeStatus{VolumesInUse: []v1.UniqueVolumeName{"disk"}}}
+			node := &v1.Node{Name: "n", Status: v1.NodeStatus{VolumesInUse: []v1.UniqueVolumeName{"disk"}}}
 			client, request := fake.NewSimpleClientset(pod, node), ""
 			client.PrependReactor("*", "pods", func(action clienttesting.Action) (bool, runtime.Object, error) {
 				if !slices.Contains([]string{"create", "delete"}, action.GetVerb()) {
@@ -88,7 +88,7 @@ func TestDeletionSetsDisruptionTargetFirst(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			now := time.Unix(1e9, 0)
-			pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "app", Name: "web", UID: "uid"}}
+			pod := &v1.Pod{Namespace: "app", Name: "web", UID: "uid"}
 			client := fake.NewSimpleClientset(pod)
 			client.PrependReactor("patch", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
 				c.failures--

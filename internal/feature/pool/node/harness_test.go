@@ -19,7 +19,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -97,9 +96,9 @@ func newTestPool(t *testing.T, size int, objects ...runtime.Object) *testPool {
 // newTestPoolAt starts a pool whose cluster has the time now. The hosts have the real time.
 func newTestPoolAt(t *testing.T, now time.Time, size int, objects ...runtime.Object) *testPool {
 	t.Helper()
-	objects = append(objects, &v1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "state"}})
+	objects = append(objects, &v1.Secret{Namespace: "ns", Name: "state"})
 	for i := range size {
-		objects = append(objects, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: store.NodeName("state", i)}})
+		objects = append(objects, &coordinationv1.Lease{Namespace: "ns", Name: store.NodeName("state", i)})
 	}
 	p := &testPool{t: t, api: fake.NewClientset(objects...), clock: testingclock.NewFakeClock(now), releaseAfter: testReleaseAfter}
 	p.api.PrependReactor("update", "*", p.compareAndSwap)
@@ -161,8 +160,8 @@ func (p *testPool) compareAndSwap(action clienttesting.Action) (bool, runtime.Ob
 // registeredNode returns a slot's Node as its node process creates it.
 func registeredNode(slot int) *v1.Node {
 	return &v1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: store.NodeName("burst", slot), Labels: store.NodeLabels("burst", testSecret)},
-		Status:     v1.NodeStatus{Capacity: v1.ResourceList{v1.ResourcePods: resource.MustParse("110")}},
+		Name: store.NodeName("burst", slot), Labels: store.NodeLabels("burst", testSecret),
+		Status: v1.NodeStatus{Capacity: v1.ResourceList{v1.ResourcePods: resource.MustParse("110")}},
 	}
 }
 

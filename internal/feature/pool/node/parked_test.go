@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/link"
@@ -56,9 +55,8 @@ func TestJoinThatMeetsAConflictStaysInTheLowSlots(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	p.annotateSecret("tombolo.dev/pool-on-demand", "true")
 	for index := 1; index < 50; index++ {
-		p.must(p.api.Tracker().Add(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
-			Namespace: "ns", Name: store.NodeName("state", index), Annotations: map[string]string{annotationAddress: "pod"},
-		}}))
+		p.must(p.api.Tracker().Add(&coordinationv1.Lease{
+			Namespace: "ns", Name: store.NodeName("state", index), Annotations: map[string]string{annotationAddress: "pod"}}))
 	}
 	for i := range 8 {
 		conflicted := false

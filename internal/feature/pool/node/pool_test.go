@@ -29,7 +29,7 @@ import (
 )
 
 func podOn(node, name string) *v1.Pod {
-	return &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "app", Name: name}, Spec: v1.PodSpec{NodeName: node}, Status: v1.PodStatus{Phase: v1.PodRunning}}
+	return &v1.Pod{Namespace: "app", Name: name, Spec: v1.PodSpec{NodeName: node}, Status: v1.PodStatus{Phase: v1.PodRunning}}
 }
 
 func TestConcurrentJoinsGetDistinctSlots(t *testing.T) {
@@ -161,7 +161,7 @@ func TestAbsentHostIsFreedAndTheNextInheritsNothing(t *testing.T) {
 	<-p.members[0].conns
 	job := podOn("burst-0", "job")
 	p.must(p.api.Tracker().Add(job))
-	p.must(p.api.Tracker().Add(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: v1.NamespaceNodeLease, Name: "burst-0"}}))
+	p.must(p.api.Tracker().Add(&coordinationv1.Lease{Namespace: v1.NamespaceNodeLease, Name: "burst-0"}))
 
 	p.polls(20)
 	if claim := p.slot(0).Claim; claim == nil || claim.Freed != "" {
@@ -291,7 +291,7 @@ func TestLeaveWaitsUntilVolumesAreUnpublishedAndUnstaged(t *testing.T) {
 
 func TestLeftoverNodes(t *testing.T) {
 	p := newTestPool(t, 2,
-		&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "burst-0", Labels: store.NodeLabels("burst", types.NamespacedName{Namespace: "other", Name: "state"})}},
+		&v1.Node{Name: "burst-0", Labels: store.NodeLabels("burst", types.NamespacedName{Namespace: "other", Name: "state"})},
 		registeredNode(1))
 	p.eventually("the second slot has an address", func() bool { return p.slot(1).Address != "" })
 	p.join(0)

@@ -35,9 +35,8 @@ func (p *testPool) deleteLease(index int) {
 // replaceLease recreates a slot's Lease with these annotations.
 func (p *testPool) replaceLease(index int, annotations map[string]string) {
 	p.deleteLease(index)
-	p.must(p.api.Tracker().Add(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
-		Namespace: "ns", Name: store.NodeName("state", index), ResourceVersion: "1000", Annotations: annotations,
-	}}))
+	p.must(p.api.Tracker().Add(&coordinationv1.Lease{
+		Namespace: "ns", Name: store.NodeName("state", index), ResourceVersion: "1000", Annotations: annotations}))
 }
 
 // whileStopped calls do between two pods of a slot.

@@ -53,9 +53,8 @@ func TestSlotClaimBurstNeedsFewRequestsPerClaim(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var leases []runtime.Object
 		for i := range size {
-			leases = append(leases, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
-				Namespace: "ns", Name: store.NodeName("state", i), Annotations: map[string]string{annotationAddress: "192.0.2.1:8473"},
-			}})
+			leases = append(leases, &coordinationv1.Lease{
+				Namespace: "ns", Name: store.NodeName("state", i), Annotations: map[string]string{annotationAddress: "192.0.2.1:8473"}})
 		}
 		api := &testPool{api: fake.NewSimpleClientset(leases...)}
 		api.api.PrependReactor("update", "*", api.compareAndSwap)

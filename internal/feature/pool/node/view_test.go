@@ -78,7 +78,7 @@ func TestSourceListsAgainAfterEachWatch(t *testing.T) {
 		watched: &e.view.leasesWatched,
 		list: func(context.Context) (runtime.Object, error) {
 			lists++
-			return &coordinationv1.LeaseList{ListMeta: metav1.ListMeta{ResourceVersion: strconv.Itoa(100 - lists)}}, nil
+			return &coordinationv1.LeaseList{ResourceVersion: strconv.Itoa(100 - lists)}, nil
 		},
 		watch: func(_ context.Context, options metav1.ListOptions) (watch.Interface, error) {
 			w := watch.NewFake()
@@ -95,7 +95,7 @@ func TestSourceListsAgainAfterEachWatch(t *testing.T) {
 	following.Go(func() { s.follow(ctx, func() {}) })
 	<-versions
 	first := <-watches
-	first.Add(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{ResourceVersion: "500"}})
+	first.Add(&coordinationv1.Lease{ResourceVersion: "500"})
 	first.Stop()
 	if got := <-versions; got != "98" {
 		t.Errorf("the second watch starts at version %s, want that of the second list", got)

@@ -27,7 +27,7 @@ func volumeOn(name, key string, nodes ...string) *v1.PersistentVolume {
 		term = v1.NodeSelectorTerm{MatchFields: requirements}
 	}
 	return &v1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: v1.PersistentVolumeSpec{
 			ClaimRef:     &v1.ObjectReference{Namespace: "app", Name: name, UID: "uid"},
 			NodeAffinity: &v1.VolumeNodeAffinity{Required: &v1.NodeSelector{NodeSelectorTerms: []v1.NodeSelectorTerm{term}}},

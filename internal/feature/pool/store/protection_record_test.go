@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 func TestProtectionAppliesOnlyToTheAbsentHostOfItsClaim(t *testing.T) {
@@ -22,11 +21,11 @@ func TestProtectionAppliesOnlyToTheAbsentHostOfItsClaim(t *testing.T) {
 		"newer version":         {"a", `{"version":"2","claim":"a","protection":"unprotected"}`, ProtectionUnknown},
 		"damaged":               {"a", `{`, ProtectionUnknown},
 	} {
-		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{
+		lease := &coordinationv1.Lease{Annotations: map[string]string{
 			annotationClaim:      `{"version":"1","id":"a"}`,
 			annotationAbsent:     c.absent,
 			annotationProtection: c.record,
-		}}}
+		}}
 		if got := ParseSlot(0, lease).Protection; got != c.want {
 			t.Errorf("%s: the protection is %q, want %q", name, got, c.want)
 		}

@@ -12,7 +12,6 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 func TestWhichOccupantCanBeReplaced(t *testing.T) {
@@ -65,10 +64,10 @@ func TestPredecessorBelongsToOneClaim(t *testing.T) {
 	// Certificates keep this ID for years, so its derivation must never change.
 	const successor = "UNYFREGQIAYSK6REAAAAAAAAAA-1b"
 	for id, want := range map[string]bool{successor: true, SuccessorID("OLD-0a", "1b"): true, SuccessorID("OTHER-0a", "1b"): false} {
-		slot := ParseSlot(3, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{
+		slot := ParseSlot(3, &coordinationv1.Lease{Annotations: map[string]string{
 			"tombolo.dev/pool-claim":       `{"version":"1","id":"` + id + `"}`,
 			"tombolo.dev/pool-predecessor": `{"version":"1","id":"OLD-0a"}`,
-		}}})
+		}})
 		if got := slot.Predecessor != nil; got != want || TokenOf(id) != "1b" {
 			t.Errorf("the claim %s has the predecessor %+v and the token %s", id, slot.Predecessor, TokenOf(id))
 		}

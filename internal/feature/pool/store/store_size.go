@@ -74,7 +74,7 @@ func (s *Store) CreateSlot(ctx context.Context, pool string, index int, uptime t
 		return fmt.Errorf("the pool has no slot %d, because its size is %d: change the chart value size instead of scaling the StatefulSet: %w",
 			index, size, errdefs.ErrNotFound)
 	}
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: NodeName(s.secret.Name, index), Labels: map[string]string{LabelPool: pool}}}
+	lease := &coordinationv1.Lease{Name: NodeName(s.secret.Name, index), Labels: map[string]string{LabelPool: pool}}
 	owner := chartlease.Owner{Kind: "Secret", ObjectMeta: secret.ObjectMeta}
 	_, err = chartlease.Create(ctx, s.client.CoordinationV1().Leases(s.secret.Namespace), lease, owner, uptime)
 	if apierrors.IsAlreadyExists(err) {

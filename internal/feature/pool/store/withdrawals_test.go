@@ -11,7 +11,6 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/fake"
 	testingclock "k8s.io/utils/clock/testing"
@@ -71,7 +70,7 @@ func TestDeletionIsRecordedUntilTheTokenExpires(t *testing.T) {
 		}
 	}
 	clk := testingclock.NewFakePassiveClock(time.Now())
-	s := NewStore(fake.NewSimpleClientset(&v1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "state"}}), types.NamespacedName{Name: "state"}, clk)
+	s := NewStore(fake.NewSimpleClientset(&v1.Secret{Name: "state"}), types.NamespacedName{Name: "state"}, clk)
 	_, err := s.EnsureCA(t.Context(), "burst")
 	check(err)
 	record := Token{ID: "0123456789ab", Expires: clk.Now().Add(time.Hour)}

@@ -42,7 +42,7 @@ func TestDecide(t *testing.T) {
 		"it has an init container and an image volume": {
 			edit: func(in input) {
 				in.next.InitContainers = []v1.Container{{Name: "init", Image: "init:2"}}
-				in.next.Volumes = []v1.Volume{{Name: "model", VolumeSource: v1.VolumeSource{Image: &v1.ImageVolumeSource{Reference: "model:2"}}}}
+				in.next.Volumes = []v1.Volume{{Name: "model", Image: &v1.ImageVolumeSource{Reference: "model:2"}}}
 			},
 			images: []string{"init:2", newImage, "model:2"},
 		},

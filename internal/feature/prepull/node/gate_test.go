@@ -126,7 +126,7 @@ func TestWaitEndsEarly(t *testing.T) {
 		},
 		"a deleted namespace": {
 			func(r *rig) {
-				must(r.T, r.api.Tracker().Add(&v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "app", DeletionTimestamp: new(metav1.Now())}}))
+				must(r.T, r.api.Tracker().Add(&v1.Namespace{Name: "app", DeletionTimestamp: new(metav1.Now())}))
 			}, readPeriod, "namespace is being deleted",
 		},
 		"disk pressure": {

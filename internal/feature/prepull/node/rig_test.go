@@ -44,8 +44,8 @@ const (
 
 func templateWith(image string) v1.PodTemplateSpec {
 	return v1.PodTemplateSpec{
-		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"app": "shop"}, Annotations: map[string]string{prepull.Annotation: "true"}},
-		Spec:       v1.PodSpec{Containers: []v1.Container{{Name: "main", Image: image, ImagePullPolicy: v1.PullIfNotPresent}}},
+		Labels: map[string]string{"app": "shop"}, Annotations: map[string]string{prepull.Annotation: "true"},
+		Spec: v1.PodSpec{Containers: []v1.Container{{Name: "main", Image: image, ImagePullPolicy: v1.PullIfNotPresent}}},
 	}
 }
 

@@ -37,7 +37,7 @@ type cluster struct {
 
 func newCluster(t *testing.T, fromValues map[string]string) *cluster {
 	c := &cluster{Clientset: fake.NewClientset(), t: t}
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: ownPod.Name, Annotations: fromValues}}
+	pod := &v1.Pod{Name: ownPod.Name, Annotations: fromValues}
 	if _, err := c.CoreV1().Pods(ownPod.Namespace).Create(t.Context(), pod, metav1.CreateOptions{FieldManager: "controller"}); err != nil {
 		t.Fatal(err)
 	}

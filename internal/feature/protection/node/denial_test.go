@@ -17,7 +17,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	k8stesting "k8s.io/client-go/testing"
 	"k8s.io/client-go/tools/record"
@@ -86,7 +85,7 @@ func TestAnnotatorReportsADenialOnlyWhileItNeedsTheProtection(t *testing.T) {
 func TestEachProtectedPodGetsTheDenialOncePerPeriod(t *testing.T) {
 	recorder := record.NewFakeRecorder(10)
 	events, begin := denialEvents{recorder: recorder}, time.Now()
-	pods := []*v1.Pod{{ObjectMeta: metav1.ObjectMeta{UID: "a"}}, {ObjectMeta: metav1.ObjectMeta{UID: "b"}}}
+	pods := []*v1.Pod{{UID: "a"}, {UID: "b"}}
 	for i, step := range []struct {
 		pods   int
 		denial string

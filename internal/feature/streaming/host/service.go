@@ -75,9 +75,9 @@ func (s *Service) startTunnel(request tunnel.Request) (*tunnel.Accepted, error) 
 		s.current.End(tunnel.ErrReplaced)
 	}
 	t := request.Accept(tunnel.ResumableOptions{
-		Options: tunnel.Options{Limits: streaming.Limits, Accept: s.serve, Metrics: tunnel.NewMetrics(nil), Clock: s.Clock},
-		Hub:     s.Lanes,
-		Logger:  s.Logger,
+		Limits: streaming.Limits, Accept: s.serve, Metrics: tunnel.NewMetrics(nil), Clock: s.Clock,
+		Hub:    s.Lanes,
+		Logger: s.Logger,
 	})
 	s.current = t
 	s.running.Go(func() {

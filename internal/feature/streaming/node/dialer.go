@@ -147,7 +147,7 @@ func (d *Dialer) ensureTunnel() (_ *tunnel.Resumable, isNew bool) {
 		return d.current, false
 	}
 	t := tunnel.NewResumable(tunnel.ResumableOptions{
-		Options: tunnel.Options{Limits: streaming.Limits, EvenIDs: true, Metrics: tunnel.NewMetrics(nil), Clock: d.opts.Clock},
+		Limits: streaming.Limits, EvenIDs: true, Metrics: tunnel.NewMetrics(nil), Clock: d.opts.Clock,
 		Hub:     d.opts.Lanes,
 		Timeout: d.opts.LinkTimeout,
 		Logger:  d.opts.Logger,

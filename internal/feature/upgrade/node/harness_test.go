@@ -294,12 +294,11 @@ type fleet struct {
 
 // newFleet returns a fleet without a soak time.
 func newFleet(t *testing.T, size, limit int) *fleet {
-	f := &fleet{t: t, lease: leaseName, client: fake.NewSimpleClientset(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
-		Namespace: leaseName.Namespace, Name: leaseName.Name, Annotations: map[string]string{annotationLimit: strconv.Itoa(limit), annotationSoakTime: "0s"},
-	}})}
+	f := &fleet{t: t, lease: leaseName, client: fake.NewSimpleClientset(&coordinationv1.Lease{
+		Namespace: leaseName.Namespace, Name: leaseName.Name, Annotations: map[string]string{annotationLimit: strconv.Itoa(limit), annotationSoakTime: "0s"}})}
 	for i := range size {
 		m := &member{fakeHost: newFakeHost(), fleet: f, name: fmt.Sprint("edge-", i)}
-		must(t, f.client.Tracker().Add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: m.name}}))
+		must(t, f.client.Tracker().Add(&v1.Node{Name: m.name}))
 		m.start("v2")
 		f.members = append(f.members, m)
 	}

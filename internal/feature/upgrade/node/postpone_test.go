@@ -9,12 +9,11 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 )
 
-var protectedPod = &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build"}}
+var protectedPod = &v1.Pod{Namespace: "ci", Name: "build"}
 
 func (m *member) setProtectedPod(pod *v1.Pod, synced bool) {
 	m.process.env.ProtectedPod = func() (*v1.Pod, bool) { return pod, synced }

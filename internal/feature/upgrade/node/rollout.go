@@ -178,7 +178,7 @@ func (r *rollout) read(ctx context.Context) (_ *coordinationv1.Lease, settings m
 
 // create returns a new Lease, or the one that another node has just created.
 func (r *rollout) create(ctx context.Context, owner chartlease.Owner) (*coordinationv1.Lease, error) {
-	empty := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: r.lease.Name}}
+	empty := &coordinationv1.Lease{Name: r.lease.Name}
 	lease, err := chartlease.Create(ctx, r.leases, empty, owner, r.clock.Since(r.started))
 	if apierrors.IsAlreadyExists(err) {
 		return r.leases.Get(ctx, r.lease.Name, metav1.GetOptions{})

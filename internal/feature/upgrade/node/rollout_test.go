@@ -17,9 +17,8 @@ import (
 )
 
 func settingsWithLimit(limit string) *v1.ConfigMap {
-	return &v1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
-		Namespace: leaseName.Namespace, Name: leaseName.Name, Annotations: map[string]string{annotationLimit: limit, annotationSoakTime: "0s"},
-	}}
+	return &v1.ConfigMap{
+		Namespace: leaseName.Namespace, Name: leaseName.Name, Annotations: map[string]string{annotationLimit: limit, annotationSoakTime: "0s"}}
 }
 
 func TestNodesCreateTheMissingLeaseAndFollowTheConfigMap(t *testing.T) {

@@ -200,7 +200,7 @@ func (r *Resolver) fallBack(k key, source netip.Addr, stale *dns.Msg, unreachabl
 }
 
 func withCode(code int) *dns.Msg {
-	return &dns.Msg{MsgHdr: dns.MsgHdr{Rcode: code, RecursionAvailable: true}}
+	return &dns.Msg{Rcode: code, RecursionAvailable: true}
 }
 
 func isFinal(answer *dns.Msg) bool {

@@ -29,7 +29,7 @@ func (w *Watch) isShared() bool { return w.Settings.SharedWatch.Name != "" }
 func (w *Watch) subscribe(ctx context.Context, client kubernetes.Interface) *sharedwatch.Subscriber {
 	if w.shared == nil {
 		w.shared = sharedwatch.NewSubscriber(sharedwatch.SubscriberOptions{
-			API:          sharedwatch.API{Client: client, Pods: w.PodClient(client)},
+			Client: client, Pods: w.PodClient(client),
 			Secret:       w.Settings.SharedWatch,
 			Dialer:       w.Identity,
 			Node:         w.NodeName,

@@ -11,7 +11,6 @@ import (
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
@@ -20,7 +19,7 @@ import (
 
 func TestSandboxesOverrideStatusesAndOtherNodesCannotClaimLocalAddresses(t *testing.T) {
 	pod := func(uid types.UID, node, ip string) *v1.Pod {
-		return &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: uid}, Spec: v1.PodSpec{NodeName: node}, Status: v1.PodStatus{PodIPs: []v1.PodIP{{IP: ip}}}}
+		return &v1.Pod{UID: uid, Spec: v1.PodSpec{NodeName: node}, Status: v1.PodStatus{PodIPs: []v1.PodIP{{IP: ip}}}}
 	}
 	reused, restarted := netip.MustParseAddr("10.251.1.2"), netip.MustParseAddr("10.251.1.3")
 	all := podindex.New()

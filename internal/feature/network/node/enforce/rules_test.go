@@ -59,13 +59,11 @@ func (w *world) selector() *metav1.LabelSelector {
 func (w *world) pod(node string) *v1.Pod {
 	ports := []v1.ContainerPort{{Name: "dns", Protocol: v1.ProtocolUDP, ContainerPort: oneOf[int32](w, 53, 54)}}
 	return &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace:         oneOf(w, "x", "y"),
-			UID:               types.UID(fmt.Sprint(node, w.IntN(4))),
-			Labels:            w.labels(),
-			CreationTimestamp: metav1.Unix(w.Int64N(10), 0),
-		},
-		Spec: v1.PodSpec{NodeName: node, Containers: []v1.Container{{Ports: ports}}},
+		Namespace:         oneOf(w, "x", "y"),
+		UID:               types.UID(fmt.Sprint(node, w.IntN(4))),
+		Labels:            w.labels(),
+		CreationTimestamp: metav1.Unix(w.Int64N(10), 0),
+		Spec:              v1.PodSpec{NodeName: node, Containers: []v1.Container{{Ports: ports}}},
 	}
 }
 
@@ -75,7 +73,7 @@ func (w *world) replacePolicies() {
 		peers := []networkingv1.NetworkPolicyPeer{{PodSelector: w.selector(), NamespaceSelector: oneOf(w, nil, w.selector())}}
 		ports := oneOf(w, nil, []networkingv1.NetworkPolicyPort{{Protocol: new(v1.ProtocolUDP), Port: new(intstr.FromString("dns"))}})
 		policies = append(policies, &networkingv1.NetworkPolicy{
-			ObjectMeta: metav1.ObjectMeta{Namespace: oneOf(w, "x", "y"), Name: fmt.Sprint(i)},
+			Namespace: oneOf(w, "x", "y"), Name: fmt.Sprint(i),
 			Spec: networkingv1.NetworkPolicySpec{
 				PodSelector: *w.selector(),
 				PolicyTypes: []networkingv1.PolicyType{oneOf(w, networkingv1.PolicyTypeIngress, networkingv1.PolicyTypeEgress)},
@@ -85,8 +83,8 @@ func (w *world) replacePolicies() {
 		})
 	}
 	w.policies = netpolicy.Compile(policies, []*v1.Namespace{
-		{ObjectMeta: metav1.ObjectMeta{Name: "x", Labels: w.labels()}},
-		{ObjectMeta: metav1.ObjectMeta{Name: "y", Labels: w.labels()}},
+		{Name: "x", Labels: w.labels()},
+		{Name: "y", Labels: w.labels()},
 	})
 }
 

@@ -20,7 +20,7 @@ func TestDialerPrunesAnInheritedClientOnlyOnceItsPodIsKnownToBeGone(t *testing.T
 	clk, noPods := clocktesting.NewFakeClock(time.Unix(1e9, 0)), func() []netip.Addr { return nil }
 	previous := NewDialer(noPods, clk)
 	for _, source := range []string{"10.251.0.2:1", "10.251.0.3:1"} {
-		flow := &tunnel.Flow{Target: tunnel.Target{Source: netip.MustParseAddrPort(source)}}
+		flow := &tunnel.Flow{Source: netip.MustParseAddrPort(source)}
 		previous.pick(flow, services.Backends{Addresses: []netip.AddrPort{netip.MustParseAddrPort("10.244.0.1:80")}, Affinity: time.Hour})
 		previous.forget(flow)
 	}
@@ -46,7 +46,7 @@ func TestAffinity(t *testing.T) {
 	d := NewDialer(func() []netip.Addr { return nil }, clk)
 	both := []netip.AddrPort{netip.MustParseAddrPort("10.244.0.1:80"), netip.MustParseAddrPort("10.244.0.2:80")}
 	pick := func(source string, addresses []netip.AddrPort) netip.AddrPort {
-		flow := &tunnel.Flow{Target: tunnel.Target{Source: netip.MustParseAddrPort(source)}}
+		flow := &tunnel.Flow{Source: netip.MustParseAddrPort(source)}
 		defer d.forget(flow)
 		return d.pick(flow, services.Backends{Addresses: addresses, Affinity: time.Minute})
 	}
@@ -77,7 +77,7 @@ func TestClientsOfANodePortLeaveAffinityToOthers(t *testing.T) {
 	d := NewDialer(func() []netip.Addr { return nil }, clocktesting.NewFakeClock(time.Unix(1e9, 0)))
 	both := []netip.AddrPort{netip.MustParseAddrPort("10.244.0.1:80"), netip.MustParseAddrPort("10.244.0.2:80")}
 	pick := func(source netip.Addr, destination string, addresses []netip.AddrPort) netip.AddrPort {
-		flow := &tunnel.Flow{Target: tunnel.Target{Source: netip.AddrPortFrom(source, 1), Destination: netip.MustParseAddrPort(destination)}}
+		flow := &tunnel.Flow{Source: netip.AddrPortFrom(source, 1), Destination: netip.MustParseAddrPort(destination)}
 		defer d.forget(flow)
 		return d.pick(flow, services.Backends{Addresses: addresses, Affinity: time.Hour})
 	}

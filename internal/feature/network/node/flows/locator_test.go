@@ -17,7 +17,7 @@ import (
 
 func TestLocatorFindsTheOrdinaryNodeOfAPod(t *testing.T) {
 	node := func(name, version string, addresses ...string) *v1.Node {
-		n := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		n := &v1.Node{Name: name}
 		n.Status.NodeInfo.KubeletVersion = version
 		for _, address := range addresses {
 			n.Status.Addresses = append(n.Status.Addresses, v1.NodeAddress{Type: v1.NodeInternalIP, Address: address})

@@ -23,7 +23,7 @@ type ingressRule = networkingv1.NetworkPolicyIngressRule
 
 func ingressPolicy(namespace, name string, pods metav1.LabelSelector, rules ...ingressRule) *networkingv1.NetworkPolicy {
 	return &networkingv1.NetworkPolicy{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
+		Namespace: namespace, Name: name,
 		Spec: networkingv1.NetworkPolicySpec{
 			PodSelector: pods, PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress}, Ingress: rules,
 		},
@@ -47,7 +47,7 @@ func lacking(n int) (s metav1.LabelSelector) {
 func podsWithLabels(count int) *podindex.Index {
 	pods := podindex.New()
 	for _, name := range []string{"x/a", "x/b", "y/a"} {
-		pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: name[:1], Labels: map[string]string{}}}
+		pod := &v1.Pod{Namespace: name[:1], Labels: map[string]string{}}
 		for i := 0; name == "x/a" && i < count; i++ {
 			pod.Labels[fmt.Sprint("key-", i)] = ""
 		}
@@ -128,7 +128,7 @@ func TestFilterOfAHugePolicyTakesLittleMemory(t *testing.T) {
 	var local []netip.Addr
 	for i := range byte(110) {
 		local = append(local, netip.AddrFrom4([4]byte{10, 251, 0, 2 + i}))
-		pods.Add(podindex.NewPod(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "x"}}, local[i]))
+		pods.Add(podindex.NewPod(&v1.Pod{Namespace: "x"}, local[i]))
 	}
 	for name, tt := range map[string]struct {
 		rule     ingressRule

@@ -11,7 +11,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
@@ -28,7 +27,7 @@ var addresses = map[string]netip.Addr{
 func evaluator(t *testing.T, specs ...string) *Evaluator {
 	var policies []*networkingv1.NetworkPolicy
 	for _, spec := range specs {
-		policy := &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: "x"}}
+		policy := &networkingv1.NetworkPolicy{Namespace: "x"}
 		if err := yaml.UnmarshalStrict([]byte(spec), &policy.Spec); err != nil {
 			t.Fatal(err)
 		}
@@ -37,12 +36,12 @@ func evaluator(t *testing.T, specs ...string) *Evaluator {
 	pods, namespaces := podindex.New(), []*v1.Namespace(nil)
 	for name, addr := range addresses {
 		if namespace, app, ok := strings.Cut(name, "/"); ok {
-			pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Labels: map[string]string{"app": app}}}
+			pod := &v1.Pod{Namespace: namespace, Labels: map[string]string{"app": app}}
 			if name == "x/b" {
 				pod.Spec.Containers = []v1.Container{{Ports: []v1.ContainerPort{{Name: "web", ContainerPort: 80, Protocol: v1.ProtocolTCP}}}}
 			}
 			pods.Add(podindex.NewPod(pod, addr))
-			namespaces = append(namespaces, &v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace, Labels: map[string]string{"ns": namespace}}})
+			namespaces = append(namespaces, &v1.Namespace{Name: namespace, Labels: map[string]string{"ns": namespace}})
 		}
 	}
 	return New(Compile(policies, namespaces), pods)

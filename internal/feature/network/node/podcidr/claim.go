@@ -226,13 +226,11 @@ func (c *claim) claimOne(
 			continue
 		}
 		_, err := client.CoordinationV1().Leases(v1.NamespaceNodeLease).Create(ctx, &coordinationv1.Lease{
-			ObjectMeta: metav1.ObjectMeta{
-				Name:            networkpb.LeaseName(block),
-				Labels:          map[string]string{networkpb.LabelPodCIDR: "true"},
-				Annotations:     map[string]string{networkpb.LabelPodCIDR: block.String()},
-				OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Node", Name: node.Name, UID: node.UID}},
-			},
-			Spec: coordinationv1.LeaseSpec{HolderIdentity: &node.Name},
+			Name:            networkpb.LeaseName(block),
+			Labels:          map[string]string{networkpb.LabelPodCIDR: "true"},
+			Annotations:     map[string]string{networkpb.LabelPodCIDR: block.String()},
+			OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Node", Name: node.Name, UID: node.UID}},
+			Spec:            coordinationv1.LeaseSpec{HolderIdentity: &node.Name},
 		}, metav1.CreateOptions{})
 		if err == nil {
 			return block, nil

@@ -32,7 +32,7 @@ func cluster(serviceCIDRs ...string) *fake.Clientset {
 }
 
 func node(name string, uid types.UID) *v1.Node {
-	return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, UID: uid}}
+	return &v1.Node{Name: name, UID: uid}
 }
 
 func mustClaim(t *testing.T, client *fake.Clientset, n *v1.Node, host *report) *claim {

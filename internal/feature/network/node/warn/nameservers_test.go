@@ -29,8 +29,8 @@ func TestOnlyUnreachableNameserversHaveAProblem(t *testing.T) {
 			ClusterDNS:   []string{"169.254.20.10"},
 			DNSAliases:   []netip.Addr{netip.MustParseAddr("169.254.20.10"), netip.MustParseAddr("169.254.20.11")},
 			Services: []*v1.Service{{
-				ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "kube-dns"},
-				Spec:       v1.ServiceSpec{ClusterIPs: []string{"198.51.100.10"}, Ports: []v1.ServicePort{{Port: 53, Protocol: v1.ProtocolUDP}}},
+				Namespace: metav1.NamespaceSystem, Name: "kube-dns",
+				Spec: v1.ServiceSpec{ClusterIPs: []string{"198.51.100.10"}, Ports: []v1.ServicePort{{Port: 53, Protocol: v1.ProtocolUDP}}},
 			}},
 		}, nil),
 		Confirmed:  &networkpb.ConfigureResponse{DnsServers: []string{"198.51.100.10", "169.254.20.10"}},

@@ -159,7 +159,7 @@ func (p *Pods) createEvent(ctx context.Context, pod v1.ObjectReference, reason, 
 	defer cancel()
 	now := metav1.NewTime(p.Clock.Now())
 	_, err := p.Credentials.Client.CoreV1().Events(pod.Namespace).Create(ctx, &v1.Event{
-		ObjectMeta: metav1.ObjectMeta{Name: eventPrefixes[reason] + string(pod.UID)}, InvolvedObject: pod,
+		Name: eventPrefixes[reason] + string(pod.UID), InvolvedObject: pod,
 		Type: v1.EventTypeWarning, Reason: reason, Message: message, FirstTimestamp: now, LastTimestamp: now, Count: 1,
 		Source: v1.EventSource{Component: "kubelet", Host: p.NodeName},
 	}, metav1.CreateOptions{})

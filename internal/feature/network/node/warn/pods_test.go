@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
@@ -33,8 +32,8 @@ func TestPodWithTooManyLabelsGetsAnEvent(t *testing.T) {
 }
 
 func TestOnlyTheNodesOwnPodsGetEvents(t *testing.T) {
-	own := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web", UID: "own"}}
-	static := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "static", UID: "hash"}}
+	own := &v1.Pod{Namespace: "shop", Name: "web", UID: "own"}
+	static := &v1.Pod{Namespace: "shop", Name: "static", UID: "hash"}
 	static.Annotations = map[string]string{"kubernetes.io/config.source": "file"}
 	mirror := referenceTo(static)
 	mirror.UID = "mirror"

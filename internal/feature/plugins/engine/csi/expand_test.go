@@ -107,7 +107,7 @@ func TestExpansionPlan(t *testing.T) {
 		"shared, mounted afterwards":     {capacity: "2Gi", mode: v1.ReadWriteMany},
 		"shared, done by the controller": {capacity: "2Gi", mode: v1.ReadWriteMany, known: gi, annotation: annotationNoNodeExpansion},
 	} {
-		claim := &v1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{c.annotation: "true"}}}
+		claim := &v1.PersistentVolumeClaim{Annotations: map[string]string{c.annotation: "true"}}
 		claim.Spec.AccessModes, claim.Status.Capacity = []v1.PersistentVolumeAccessMode{c.mode}, storage(c.capacity)
 		claim.Status.AllocatedResourceStatuses = map[v1.ResourceName]v1.ClaimResourceStatus{v1.ResourceStorage: c.state}
 		if got := planExpansion(claim, pv, c.known); got.call != c.call || got.report != c.report || got.wait != c.wait || got.size.Value() != 2*gi {

@@ -57,7 +57,7 @@ func TestDriverIsAdvertisedWhileItIsRegistered(t *testing.T) {
 			t.Errorf("restarts cause a %s of %s", verb, action.GetResource().Resource)
 		}
 	}
-	w.Must(w.api.Tracker().Update(v1.SchemeGroupVersion.WithResource("nodes"), &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n", UID: "node-2"}}, ""))
+	w.Must(w.api.Tracker().Update(v1.SchemeGroupVersion.WithResource("nodes"), &v1.Node{Name: "n", UID: "node-2"}, ""))
 	w.elapse("the CSINode of the new Node", func() bool { return w.advertised() == "node-2 "+registered })
 
 	w.stopNode()
@@ -117,7 +117,7 @@ func TestEntryWithAnotherNodeIDIsRemovedFirst(t *testing.T) {
 func requireAttachment(w *world) { w.spec.AttachRequired = nil }
 
 func (w *world) putAttachment(status storagev1.VolumeAttachmentStatus) {
-	w.Must(w.api.Tracker().Add(&storagev1.VolumeAttachment{ObjectMeta: metav1.ObjectMeta{Name: pluginapi.AttachmentName(driverName, "h-pv", "n")}, Status: status}))
+	w.Must(w.api.Tracker().Add(&storagev1.VolumeAttachment{Name: pluginapi.AttachmentName(driverName, "h-pv", "n"), Status: status}))
 }
 
 func (w *world) inUse() bool {

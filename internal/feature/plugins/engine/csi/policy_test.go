@@ -10,7 +10,6 @@ import (
 
 	csipb "github.com/container-storage-interface/spec/lib/go/csi"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/test/pluginrig"
 )
@@ -68,7 +67,7 @@ func TestDriverSizesAreBounded(t *testing.T) {
 		"name":    policy.checkDriver(strings.Repeat("a", maxDriverName+1)),
 		"node ID": policy.checkInfo(&v1.Node{}, "a", &csipb.NodeGetInfoResponse{NodeId: strings.Repeat("a", maxNodeID+1)}),
 		"keys":    policy.checkInfo(&v1.Node{}, "a", topology(many(maxTopologyKeys+1))),
-		"labels":  policy.checkInfo(&v1.Node{ObjectMeta: metav1.ObjectMeta{Labels: many(maxNodeLabels)}}, "a", topology(map[string]string{"new": "x"})),
+		"labels":  policy.checkInfo(&v1.Node{Labels: many(maxNodeLabels)}, "a", topology(map[string]string{"new": "x"})),
 		"drivers": tooManyDrivers,
 	} {
 		if err == nil {

@@ -22,7 +22,6 @@ import (
 	authv1 "k8s.io/api/authentication/v1"
 	v1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clienttesting "k8s.io/client-go/testing"
 
@@ -35,7 +34,7 @@ const mountOfA = "pods/a/volumes/kubernetes.io~csi/pv/mount"
 
 func TestSharedVolumeIsStagedOnceWithTheKubeletsPaths(t *testing.T) {
 	w := newWorld(t)
-	w.Must(w.api.Tracker().Add(&v1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "other", Name: "key"}, Data: map[string][]byte{"key": []byte("hunter2")}}))
+	w.Must(w.api.Tracker().Add(&v1.Secret{Namespace: "other", Name: "key", Data: map[string][]byte{"key": []byte("hunter2")}}))
 	pv := w.putVolume("pv", func(pv *v1.PersistentVolume) {
 		pv.Spec.MountOptions, pv.Spec.CSI.FSType, pv.Spec.CSI.VolumeAttributes = []string{"noatime"}, "xfs", map[string]string{"k": "v"}
 		pv.Spec.CSI.NodePublishSecretRef = &v1.SecretReference{Namespace: "other", Name: "key"}

@@ -10,14 +10,13 @@ import (
 	csipb "github.com/container-storage-interface/spec/lib/go/csi"
 	v1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // sourceWith returns the volume of a pod with fsGroup 7. It is inline if mode is empty.
 func sourceWith(mode v1.PersistentVolumeAccessMode, fsType string) source {
 	var pv *v1.PersistentVolume
 	if mode != "" {
-		pv = &v1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "pv"}}
+		pv = &v1.PersistentVolume{Name: "pv"}
 		pv.Spec.AccessModes, pv.Spec.CSI = []v1.PersistentVolumeAccessMode{mode}, &v1.CSIPersistentVolumeSource{}
 	}
 	pod := podWith("a", pv)

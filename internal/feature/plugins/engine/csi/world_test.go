@@ -21,7 +21,6 @@ import (
 	v1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/tools/record"
@@ -61,7 +60,7 @@ type world struct {
 func newWorld(t *testing.T, configure ...func(*world)) *world {
 	t.Parallel()
 	w := &world{
-		Rig: pluginrig.New(t), t: t, api: fake.NewSimpleClientset(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n", UID: "node-1"}}), stopNode: func() {},
+		Rig: pluginrig.New(t), t: t, api: fake.NewSimpleClientset(&v1.Node{Name: "n", UID: "node-1"}), stopNode: func() {},
 		clock: testingclock.NewFakeClock(time.Unix(1e9, 0)), events: record.NewFakeRecorder(100), last: map[string]proto.Message{}, hooks: map[string]func() error{},
 		info: &csipb.NodeGetInfoResponse{NodeId: "id", AccessibleTopology: &csipb.Topology{Segments: map[string]string{"zone": "a"}}},
 		spec: storagev1.CSIDriverSpec{
@@ -72,7 +71,7 @@ func newWorld(t *testing.T, configure ...func(*world)) *world {
 	for _, change := range configure {
 		change(w)
 	}
-	w.Must(w.api.Tracker().Add(&storagev1.CSIDriver{ObjectMeta: metav1.ObjectMeta{Name: driverName}, Spec: w.spec}))
+	w.Must(w.api.Tracker().Add(&storagev1.CSIDriver{Name: driverName, Spec: w.spec}))
 	w.StartHost()
 	w.registration = w.offer(driverName, "1.0.0")
 	w.startNode(true)
@@ -258,7 +257,7 @@ func storage(size string) v1.ResourceList {
 
 // putVolume stores a PersistentVolume of 1Gi, whose handle is "h-" and its name, and a claim of the same name.
 func (w *world) putVolume(name string, edit ...func(*v1.PersistentVolume)) *v1.PersistentVolume {
-	pv := &v1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1.PersistentVolumeSpec{
+	pv := &v1.PersistentVolume{Name: name, Spec: v1.PersistentVolumeSpec{
 		Capacity: storage("1Gi"), AccessModes: []v1.PersistentVolumeAccessMode{v1.ReadWriteOnce},
 		PersistentVolumeSource: v1.PersistentVolumeSource{CSI: &v1.CSIPersistentVolumeSource{Driver: driverName, VolumeHandle: "h-" + name}},
 	}}
@@ -267,7 +266,7 @@ func (w *world) putVolume(name string, edit ...func(*v1.PersistentVolume)) *v1.P
 	}
 	w.Must(w.api.Tracker().Add(pv))
 	w.Must(w.api.Tracker().Add(&v1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name}, Status: v1.PersistentVolumeClaimStatus{Capacity: storage("1Gi")},
+		Namespace: "ns", Name: name, Status: v1.PersistentVolumeClaimStatus{Capacity: storage("1Gi")},
 	}))
 	return pv
 }
@@ -278,7 +277,7 @@ func podWith(uid types.UID, pv *v1.PersistentVolume) *v1.Pod {
 	if pv != nil {
 		source = v1.VolumeSource{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: pv.Name}}
 	}
-	return &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: string(uid), UID: uid}, Spec: v1.PodSpec{
+	return &v1.Pod{Namespace: "ns", Name: string(uid), UID: uid, Spec: v1.PodSpec{
 		ServiceAccountName: "account", Volumes: []v1.Volume{{Name: "data", VolumeSource: source}},
 	}}
 }

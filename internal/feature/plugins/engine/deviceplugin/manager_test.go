@@ -20,7 +20,6 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
@@ -168,8 +167,8 @@ func container(name string, count int64) v1.Container {
 // pod adds an active pod with one regular container.
 func (w *world) pod(name string, count int64, initContainers ...v1.Container) *v1.Pod {
 	pod := &v1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID(name)},
-		Spec:       v1.PodSpec{InitContainers: initContainers, Containers: []v1.Container{container("main", count)}},
+		Name: name, UID: types.UID(name),
+		Spec: v1.PodSpec{InitContainers: initContainers, Containers: []v1.Container{container("main", count)}},
 	}
 	w.locked(func() { w.pods[pod.UID] = pod })
 	return pod

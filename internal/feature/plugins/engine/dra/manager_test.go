@@ -132,7 +132,7 @@ func (w *world) wantCalls(want ...string) {
 
 // putClaim stores a claim that has a device of its own name and is reserved for the pods "a" and "b".
 func (w *world) putClaim(name string, edit ...func(*resourcev1.ResourceClaim)) {
-	claim := &resourcev1.ResourceClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, UID: types.UID("uid-" + name)}}
+	claim := &resourcev1.ResourceClaim{Namespace: "ns", Name: name, UID: types.UID("uid-" + name)}
 	claim.Status.ReservedFor = []resourcev1.ResourceClaimConsumerReference{{Resource: "pods", UID: "a"}, {Resource: "pods", UID: "b"}}
 	claim.Status.Allocation = &resourcev1.AllocationResult{}
 	claim.Status.Allocation.Devices.Results = []resourcev1.DeviceRequestAllocationResult{{Driver: driverName, Pool: "p", Device: name}}
@@ -144,7 +144,7 @@ func (w *world) putClaim(name string, edit ...func(*resourcev1.ResourceClaim)) {
 }
 
 func podWith(uid types.UID, claims ...string) *v1.Pod {
-	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: string(uid), UID: uid}}
+	pod := &v1.Pod{Namespace: "ns", Name: string(uid), UID: uid}
 	for _, name := range claims {
 		pod.Spec.ResourceClaims = append(pod.Spec.ResourceClaims, v1.PodResourceClaim{Name: name, ResourceClaimName: &name})
 	}
@@ -294,7 +294,7 @@ func TestSlicesOfAbsentDriversAreDeletedAfterConnectedTime(t *testing.T) {
 	w := newWorld(t, func(w *world) {
 		w.Clock = clock
 		for _, driver := range []string{driverName, "gone"} {
-			w.Must(w.api.Tracker().Add(&resourcev1.ResourceSlice{ObjectMeta: metav1.ObjectMeta{Name: driver}, Spec: resourcev1.ResourceSliceSpec{Driver: driver}}))
+			w.Must(w.api.Tracker().Add(&resourcev1.ResourceSlice{Name: driver, Spec: resourcev1.ResourceSliceSpec{Driver: driver}}))
 		}
 		w.api.PrependReactor("delete-collection", "resourceslices", func(action clienttesting.Action) (bool, runtime.Object, error) {
 			selector := action.(clienttesting.DeleteCollectionAction).GetListRestrictions().Fields

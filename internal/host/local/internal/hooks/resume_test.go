@@ -30,7 +30,7 @@ func fakeProcess(t *testing.T, dir string, parent, session int, group string, st
 }
 
 func TestOnlyExternallyStartedProcessesCountAsExecs(t *testing.T) {
-	r := &Runner{Options: Options{SystemRoot: t.TempDir()}}
+	r := &Runner{SystemRoot: t.TempDir()}
 	proc := filepath.Join(r.SystemRoot, "proc")
 	group, begun := "/system.slice/cri-containerd-"+testContainer+".scope", time.Hour
 	fakeProcess(t, filepath.Join(proc, "10"), 1, 10, group, begun-time.Minute) // the container's init process

@@ -18,7 +18,7 @@ func TestStoredHookDoesNotRunAgain(t *testing.T) {
 		pod := stored.Object[v1.Pod](f, "hooked")
 		id := strings.TrimPrefix(pod.Status.ContainerStatuses[0].ContainerID, "containerd://")
 		key := hookKey{uid: pod.UID, containerID: id, kind: host.HookPreStop}
-		record, err := (&Runner{Options: Options{Root: f.OpenRoot("root")}}).readRecord(key)
+		record, err := (&Runner{Root: f.OpenRoot("root")}).readRecord(key)
 		f.Must(err)
 		f.Whole(f.Read("root/"+key.path()), record)
 		f.Equal("the result", record.result(), &host.HookResult{Duration: record.Duration})
