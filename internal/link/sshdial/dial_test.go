@@ -20,6 +20,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // cached returns the binaries in the host's cache.
@@ -287,9 +288,7 @@ func TestSudoRunsTheBinary(t *testing.T) {
 	o.Sudo = true
 	d, log := newDialer(t, o)
 	echo(t, connect(t, d), "x")
-	if !strings.Contains(log.String(), "as root: "+m.cached()[0]) {
-		t.Errorf("log: %s", log)
-	}
+	poll.Until(t, time.Minute, "sudo's output in the log", func() bool { return strings.Contains(log.String(), "as root: "+m.cached()[0]) })
 }
 
 func TestShellStartupOutputIsIgnored(t *testing.T) {
