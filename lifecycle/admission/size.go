@@ -109,7 +109,7 @@ func countEntries(v reflect.Value) (n int) {
 		}
 	case reflect.Struct:
 		for _, field := range v.Fields() {
-			if field := field; field.CanInterface() { // a timestamp's unexported fields lead to the time zone's tables
+			if field.CanInterface() { // a timestamp's unexported fields lead to the time zone's tables
 				n += countEntries(field)
 			}
 		}
