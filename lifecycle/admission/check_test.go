@@ -39,6 +39,7 @@ spec:
 	dnsPolicy: ClusterFirst
 	dnsConfig: {options: [{name: ndots, value: "2"}]}
 	hostname: web-0
+	podNetwork: Default
 	serviceAccountName: default
 	serviceAccount: default
 	automountServiceAccountToken: false
@@ -83,7 +84,7 @@ spec:
 		lifecycle: {preStop: {exec: {command: [sleep, "3"]}}}
 		terminationMessagePath: /dev/termination-log
 		terminationMessagePolicy: FallbackToLogsOnError
-		securityContext: {privileged: false, allowPrivilegeEscalation: true}
+		securityContext: {privileged: false, allowPrivilegeEscalation: true, cgroupOptions: {}, seccompProfile: {type: RuntimeDefault}}
 		volumeMounts:
 		- {name: scratch, mountPath: /s, recursiveReadOnly: Disabled}
 		- {name: etc, mountPath: /host/etc, readOnly: true, mountPropagation: HostToContainer}
@@ -106,6 +107,14 @@ func TestCheckNamesTheFieldAndTheRemedy(t *testing.T) {
 		{`{containers: [{name: a, lifecycle: {preStop: {tcpSocket: {port: 3}}}}]}`,
 			"spec.containers[0].lifecycle.preStop.tcpSocket", "use exec or httpGet"},
 		{`{resourceClaims: [{name: x}], containers: [{name: a}]}`, "spec.resourceClaims", "set --plugins"},
+		{`{podNetwork: Isolated}`, "spec.podNetwork", "NetworkPolicy"},
+		{`{securityContext: {seccompProfile: {type: OCI, oci: {ref: r}}}}`, "spec.securityContext.seccompProfile.type", "Localhost"},
+		{`{containers: [{name: a, hostCgroupNamespace: false}]}`, "spec.containers[0].hostCgroupNamespace", "remove it"},
+		{`{containers: [{name: a, resources: {limits: {swap: 0}}}]}`, "spec.containers[0].resources.limits[swap]", "remove it"},
+		{`{resources: {limits: {swap: 0}}}`, "spec.resources.limits[swap]", "remove it"},
+		{`{resources: {limits: {pids: 128}}}`, "spec.resources.limits[pids]", "--pod-max-pids"},
+		{`{volumes: [{name: v, projected: {sources: [{podCertificate: {keyType: MLDSA44}}]}}]}`,
+			"spec.volumes[0].projected.sources[0].podCertificate.keyType", "use an RSA"},
 	} {
 		pod := parse(t, "spec: "+tc.spec)
 		r := check(pod, Facts{})
@@ -116,6 +125,13 @@ func TestCheckNamesTheFieldAndTheRemedy(t *testing.T) {
 		if r.Reason != "UnsupportedPodSpec" || r.Field != tc.field || !strings.Contains(r.Message, tc.field+" (") || !strings.Contains(r.Message, tc.remedy) {
 			t.Errorf("%s\n%+v\nwant field %s and remedy %q", tc.spec, *r, tc.field, tc.remedy)
 		}
+	}
+}
+
+func TestCheckRejectsResourcesThatDevicesAdd(t *testing.T) {
+	pod := parse(t, `status: {extraNodeAllocatableResources: [{containerName: "", requests: {cpu: 1}}]}`)
+	if r := check(pod, Facts{Plugins: true}); r == nil || r.Field != "status.extraNodeAllocatableResources" {
+		t.Errorf("got %+v", r)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -70,7 +71,7 @@ func limitsTables() string {
 			fmt.Fprintf(&b, "| %s | %s |\n", strings.Join(fields[outcome], ", "), outcome)
 		}
 	}
-	table("Pod", "", podRules)
+	table("Pod", "", slices.Concat(podRules, []rule{extraResourcesRule}))
 	table("Pod securityContext", "securityContext.", podSecurityRules)
 	table("Volumes", "volumes[].", volumeRules)
 	table("Containers, init containers and ephemeral containers", "", containerRules)

@@ -62,6 +62,8 @@ var podRules = []rule{
 	{path: "spec.resources.limits[cpu]", verdict: supported},
 	{path: "spec.resources.limits[memory]", verdict: supported},
 	{path: "spec.resources.limits[hugepages-*]", verdict: supported, note: hugePages},
+	{path: "spec.resources.limits[swap]", note: noSwapLimit},
+	{path: "spec.resources.limits[pids]", note: noPIDLimit},
 	{path: "spec.resources.limits[*]", note: "the node has no such resource; remove it"},
 	{path: "spec.resources.requests", verdict: nested},
 	{path: "spec.resources.requests[cpu]", verdict: supported},
@@ -86,7 +88,10 @@ var podSecurityRules = []rule{
 	{path: "fsGroup", verdict: supported},
 	{path: "sysctls", verdict: supported, note: "the kubelet's safe sysctls, plus `--allowed-unsafe-sysctls`"},
 	{path: "fsGroupChangePolicy", verdict: supported},
-	{path: "seccompProfile", verdict: supported, note: seccompOnHost},
+	{path: "seccompProfile", verdict: nested},
+	{path: "seccompProfile.type", verdict: limited, values: seccompTypes, note: noOCISeccomp},
+	{path: "seccompProfile.oci", note: noOCISeccomp},
+	{path: "seccompProfile.localhostProfile", verdict: supported, note: seccompOnHost},
 	{path: "appArmorProfile", verdict: supported, note: appArmorOnHost},
 	{
 		path:    "seLinuxChangePolicy",
@@ -113,12 +118,25 @@ var volumeRules = []rule{
 	{path: "projected.sources[].configMap", verdict: supported},
 	{path: "projected.sources[].serviceAccountToken", verdict: supported, note: "Tombolo renews the token before it expires."},
 	{path: "projected.sources[].clusterTrustBundle", verdict: supported, note: "requires ClusterTrustBundles in `certificates.k8s.io/v1`"},
+	{path: "projected.sources[].podCertificate", verdict: nested},
 	{
-		path:    "projected.sources[].podCertificate",
+		path:    "projected.sources[].podCertificate.signerName",
 		verdict: supported,
 		note: "The API server must serve PodCertificateRequests in `certificates.k8s.io/v1` (Kubernetes 1.37). Tombolo renews " +
 			"the certificate before it expires.",
 	},
+	{
+		path:    "projected.sources[].podCertificate.keyType",
+		verdict: limited,
+		values:  []string{"RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519"},
+		note:    "ML-DSA keys are not supported; use an RSA, ECDSA or Ed25519 key",
+	},
+	{path: "projected.sources[].podCertificate.maxExpirationSeconds", verdict: supported},
+	{path: "projected.sources[].podCertificate.credentialBundlePath", verdict: supported},
+	{path: "projected.sources[].podCertificate.keyPath", verdict: supported},
+	{path: "projected.sources[].podCertificate.certificateChainPath", verdict: supported},
+	{path: "projected.sources[].podCertificate.userAnnotations", verdict: supported},
+	{path: "projected.sources[].podCertificate.user", verdict: supported},
 	{path: "projected.defaultMode", verdict: supported},
 	{path: "projected.defaultUser", verdict: supported},
 	{path: "persistentVolumeClaim", verdict: supported, note: claimsNote},
@@ -180,7 +198,8 @@ var containerRules = []rule{
 	{path: "resources.limits[memory]", verdict: supported},
 	{path: "resources.limits[ephemeral-storage]", verdict: supported, note: "a pod that exceeds the limit is evicted"},
 	{path: "resources.limits[hugepages-*]", verdict: supported, note: hugePages},
-	{path: "resources.limits[swap]", note: "swap limits are not supported; remove it"},
+	{path: "resources.limits[swap]", note: noSwapLimit},
+	{path: "resources.limits[pids]", note: noPIDLimit},
 	{path: "resources.limits[*]", verdict: supported, note: extended},
 	{path: "resources.requests", verdict: nested},
 	{path: "resources.requests[cpu]", verdict: supported},
@@ -242,10 +261,22 @@ var containerSecurityRules = []rule{
 	{path: "runAsNonRoot", verdict: supported, note: "checked against the image's user if `runAsUser` is unset"},
 	{path: "readOnlyRootFilesystem", verdict: supported},
 	{path: "allowPrivilegeEscalation", verdict: supported},
-	{path: "cgroupOptions", note: "containerd chooses how the cgroup filesystem is mounted; remove it"},
+	{path: "cgroupOptions", verdict: nested},
+	{path: "cgroupOptions.mountMode", note: "containerd chooses how the cgroup filesystem is mounted; remove it"},
 	{path: "procMount", verdict: supported},
-	{path: "seccompProfile", verdict: supported, note: seccompOnHost},
+	{path: "seccompProfile", verdict: nested},
+	{path: "seccompProfile.type", verdict: limited, values: seccompTypes, note: noOCISeccomp},
+	{path: "seccompProfile.oci", note: noOCISeccomp},
+	{path: "seccompProfile.localhostProfile", verdict: supported, note: seccompOnHost},
 	{path: "appArmorProfile", verdict: supported, note: appArmorOnHost},
+}
+
+var seccompTypes = []string{"RuntimeDefault", "Localhost", "Unconfined"}
+
+// extraResourcesRule covers the resources that the scheduler adds to a pod for its devices, which the node's cgroups would lack.
+var extraResourcesRule = rule{
+	path: "status.extraNodeAllocatableResources",
+	note: "devices that add CPU, memory or storage to a pod are not supported; request these resources in the pod's spec",
 }
 
 // annotationRules cover the annotations that change how a pod runs; admission ignores all others.
@@ -272,8 +303,10 @@ const (
 	probedByHost = "Probes run on the machine that runs the pod. While that machine is disconnected from the cluster, they count as " +
 		"neither successes nor failures, unless the machine has [offline operation](offline.md) enabled."
 	seccompOnHost = "Tombolo first looks for a `Localhost` profile in `--seccomp-profile-dir` of `tombolo node`, and copies it from " +
-		"there to the host. Any other profile must be on the host, by default in `/var/lib/tombolo/seccomp`. A container with " +
-		"an `OCI` profile does not start."
+		"there to the host. Any other profile must be on the host, by default in `/var/lib/tombolo/seccomp`."
+	noOCISeccomp   = "OCI profiles are not supported; use a Localhost profile"
+	noSwapLimit    = "swap limits are not supported; remove it"
+	noPIDLimit     = "set `--pod-max-pids` of `tombolo node` instead"
 	appArmorOnHost = "`Localhost` profiles must be loaded on the host; the pod is rejected if the host has no AppArmor"
 	noStorage      = "volume type not supported; use a CSI driver, a hostPath volume, or a claim bound to a local or hostPath PersistentVolume"
 	claimsNote     = "must be bound to a [`csi`](storage.md), `nfs`, `local` or `hostPath` PersistentVolume; other types produce a `FailedMount` event with the remedy"

@@ -31,6 +31,9 @@ func violations(pod *v1.Pod, withPlugins bool) []violation {
 	w := walker{rules: ruleIndex, withPlugins: withPlugins}
 	w.annotations(pod.Annotations)
 	w.fields(reflect.ValueOf(pod.Spec), "spec", "spec")
+	if extra := pod.Status.ExtraNodeAllocatableResources; len(extra) > 0 {
+		w.report(extraResourcesRule.path, extraResourcesRule.note, reflect.ValueOf(extra))
+	}
 	return w.found
 }
 
@@ -104,7 +107,12 @@ func (w *walker) entries(v reflect.Value, path, pattern string) {
 	slices.SortFunc(keys, func(a, b reflect.Value) int { return strings.Compare(a.String(), b.String()) })
 	for _, key := range keys {
 		own := fmt.Sprintf("%s[%s]", pattern, key)
-		if _, known := w.rules[own]; !known {
+		r, known := w.rules[own]
+		if known && r.verdict == rejected { // even with the value zero, which for swap is a restriction
+			w.report(fmt.Sprintf("%s[%s]", path, key), r.note, v.MapIndex(key))
+			continue
+		}
+		if !known {
 			own = pattern + "[*]"
 			if _, ok := cri.HugePageSize(v1.ResourceName(key.String())); ok {
 				own = pattern + "[hugepages-*]"
