@@ -156,6 +156,20 @@ func TestPatchIsEmptyWhenNothingDiffers(t *testing.T) {
 	}
 }
 
+// The status has fields that only Kubernetes 1.37 knows, and those that replace them in 1.38.
+func TestPatchNamesNoFieldOfOtherWriters(t *testing.T) {
+	const stored = `{"phase":"Pending","volumeHealth":[{"name":"v"}],"nodeAllocatableResourceClaimStatuses":[{"resourceClaimName":"c"}],
+		"volumeStatuses":[{"name":"v"}],"extraNodeAllocatableResources":[{"containerName":""}]}`
+	var read v1.PodStatus
+	if err := json.Unmarshal([]byte(stored), &read); err != nil {
+		t.Fatal(err)
+	}
+	merged, _ := merge(&read, &v1.PodStatus{Phase: v1.PodRunning}, true, later.Time)
+	if got, err := patch(&read, merged); err != nil || string(got) != `{"phase":"Running"}` {
+		t.Errorf("patch() = %s, %v, want only the phase", got, err)
+	}
+}
+
 // TestPatchPreservesConcurrentWrites applies a patch to an object that another writer changed after it was read.
 func TestPatchPreservesConcurrentWrites(t *testing.T) {
 	read := &v1.PodStatus{
