@@ -34,6 +34,8 @@ type Options struct {
 	Open func(tunnel.Target) (*tunnel.Flow, error)
 	// Dropping is called before the SYN of a flow that was interrupted is dropped.
 	Dropping func(tunnel.Target)
+	// SharedBackends is true if DNAT can give captured flows to several addresses the same destination.
+	SharedBackends bool
 	// ICMP is run by the Proxy.
 	ICMP    *icmprelay.Relay
 	Metrics *tunnel.Metrics

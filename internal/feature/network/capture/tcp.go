@@ -184,6 +184,9 @@ func (p *Proxy) complete(syn heldSYN, flow *tunnel.Flow, pending *handshake) (*n
 	expired := make(chan struct{})
 	timer := p.opts.Clock.AfterFunc(handshakeTimeout, func() { flow.Abort(networkpb.Reason_REASON_TIMEOUT); close(expired) })
 	defer timer.Stop()
+	if p.opts.SharedBackends {
+		p.forgetPredecessor(flow.Target)
+	}
 	if err := flow.AwaitConfirmation(); err != nil {
 		return nil, err
 	}
@@ -196,6 +199,14 @@ func (p *Proxy) complete(syn heldSYN, flow *tunnel.Flow, pending *handshake) (*n
 	case <-p.ctx.Done():
 	}
 	return p.abandon(flow.Target, pending), nil
+}
+
+// forgetPredecessor deletes the conntrack entry of a closed connection from the same port to another address of the destination. NAT would
+// avoid that entry by changing the source port, but only after TPROXY has looked for the socket, so the connection would be reset.
+func (p *Proxy) forgetPredecessor(target tunnel.Target) {
+	if err := p.opts.Namespace.Do(func() error { return router.ForgetClosedConnection(target.Source, target.Destination) }); err != nil {
+		p.log.Warn("Failed to delete the conntrack entry of a closed connection", "error", err)
+	}
 }
 
 // abandon ends a handshake, and returns its connection if that has arrived in the meantime.

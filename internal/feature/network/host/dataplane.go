@@ -111,12 +111,13 @@ func (a *Agent) startPlane() (*dataPlane, error) {
 		a.opts.Logger.Warn("Failed to relay ICMP, so pings do not cross the link", "error", err)
 	}
 	proxy, err := capture.Start(capture.Options{
-		Namespace: a.router.Namespace,
-		Open:      a.drainer.GateOpen(a.openFlow),
-		ICMP:      icmp,
-		Metrics:   a.metrics,
-		Clock:     a.opts.Clock,
-		Logger:    a.opts.Logger,
+		Namespace:      a.router.Namespace,
+		Open:           a.drainer.GateOpen(a.openFlow),
+		SharedBackends: a.opts.SiteCIDR.IsValid(),
+		ICMP:           icmp,
+		Metrics:        a.metrics,
+		Clock:          a.opts.Clock,
+		Logger:         a.opts.Logger,
 	})
 	if err != nil {
 		return nil, err
