@@ -29,11 +29,11 @@ func ParseAddress(text string) (Address, error) {
 	invalid := func(why string) (Address, error) {
 		return Address{}, fmt.Errorf("%q: %s: %w", text, why, errdefs.ErrInvalidArgument)
 	}
-	before, after, ok := strings.CutLast(text, "@")
+	user, rest, ok := strings.CutLast(text, "@")
 	if !ok {
 		return invalid("use user@host or user@host:port")
 	}
-	a := Address{User: before, Port: defaultPort}
+	a := Address{User: user, Port: defaultPort}
 	switch {
 	case strings.ContainsRune(a.User, ':'):
 		// The text may contain a password, so the error does not quote it.
@@ -41,7 +41,7 @@ func ParseAddress(text string) (Address, error) {
 	case !isUser(a.User):
 		return invalid("invalid user name: use user@host or user@host:port")
 	}
-	a.Host = after
+	a.Host = rest
 	if literal := strings.TrimSuffix(strings.TrimPrefix(a.Host, "["), "]"); len(a.Host) == len(literal)+2 {
 		a.Host = literal
 	} else if strings.ContainsRune(a.Host, ':') {

@@ -30,10 +30,7 @@ func limitBandwidth(veth netlink.Link, ifbName string, ingress, egress uint64) e
 		func() error { return netlink.LinkSetUp(ifb) },
 		func() error { return netlink.QdiscAdd(tokenBucket(ifb, egress)) },
 		func() error {
-			return netlink.QdiscAdd(&netlink.Ingress{
-				LinkIndex: veth.Attrs().Index,
-				Handle:    handle,
-				Parent:    netlink.HANDLE_INGRESS})
+			return netlink.QdiscAdd(&netlink.Ingress{LinkIndex: veth.Attrs().Index, Handle: handle, Parent: netlink.HANDLE_INGRESS})
 		},
 		func() error {
 			return netlink.FilterAdd(&netlink.U32{

@@ -192,7 +192,9 @@ func (m *Manager) writeCSINode(ctx context.Context, node *v1.Node, infos nodeInf
 	}
 	if missing {
 		csiNode = &storagev1.CSINode{
-			Name: node.Name, OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Node", Name: node.Name, UID: node.UID}}}
+			Name:            node.Name,
+			OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Node", Name: node.Name, UID: node.UID}},
+		}
 		if csiNode, err = client.Create(ctx, csiNode, metav1.CreateOptions{}); err != nil {
 			return err
 		}
