@@ -90,7 +90,7 @@ func (c *Controller) configure(ctx context.Context, found warn.Set) (offReason s
 	}
 	req := &networkpb.ConfigureRequest{}
 	if decision.BuiltIn {
-		req.PodCidrs, err = c.claimer.PodCIDRs(ctx, host)
+		req.PodCidrs, err = c.claimPodCIDRs(ctx, host, decision)
 		if err != nil {
 			if !hoststate.IsTransient(err) {
 				found.Add(networkpb.ReasonPodNetworkFailed, "Failed to claim a pod CIDR: %v", err)
@@ -110,6 +110,17 @@ func (c *Controller) configure(ctx context.Context, found warn.Set) (offReason s
 	}
 	c.network.FilterOnly = false
 	return c.configureCluster(ctx, req, host, decision, found)
+}
+
+// claimPodCIDRs takes the other Nodes' pod CIDRs from the watch that the node needs anyway. A list of its own would load the API server
+// with all Nodes for each join, and might never finish within the claim's deadline.
+func (c *Controller) claimPodCIDRs(ctx context.Context, host *networkpb.InspectResponse, d netconfig.Decision) ([]string, error) {
+	return c.claimer.PodCIDRs(ctx, host, func() ([]netip.Prefix, error) {
+		if _, _, err := c.startWatches(ctx, d, warn.Set{}); err != nil { // configureCluster reports a denial
+			return nil, err
+		}
+		return c.cluster.PublishedCIDRs(ctx)
+	})
 }
 
 // startWatches starts the informers that the decision needs. It returns why the cluster network is off, or "", and whether the node has the

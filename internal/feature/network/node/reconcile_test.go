@@ -6,10 +6,16 @@ package node
 import (
 	"context"
 	"errors"
+	"slices"
+	"strings"
 	"testing"
+
+	"k8s.io/client-go/kubernetes/fake"
+	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/ipscope"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/warn"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
@@ -43,4 +49,43 @@ func TestRestartedNodeSendsNoStateWithoutItsSite(t *testing.T) {
 	if err := r.reconcile(ctx); !errors.Is(err, ipscope.ErrUnknown) || r.sender.Sent != nil {
 		t.Errorf("the node sent %v, with the error %v", r.sender.Sent, err)
 	}
+}
+
+func TestPodCIDRClaimAvoidsOtherNodesCIDRsWithoutAListOfItsOwn(t *testing.T) {
+	for _, captureProblem := range []string{"", "the host declines the cluster network"} {
+		for _, reported := range []string{"", "10.251.0.0/24", "10.251.1.0/24", "10.251.2.0/24", "10.251.3.7/24"} {
+			client, fixed := cluster("10.251.2.0/24"), node("fixed", "2")
+			fixed.Annotations = map[string]string{networkpb.AnnotationPeer: `{"version":1,"podCIDRs":["10.251.0.0/23"]}`}
+			if err := client.Tracker().Add(fixed); err != nil {
+				t.Fatal(err)
+			}
+			host := builtInHost(strings.Fields(reported)...)
+			host.CaptureProblem = captureProblem
+			r := newReporter(t, netconfig.Settings{Pool: smallPool, PeerPort: -1, DirectEndpoints: true}, host, func(o *netconfig.Env) {
+				o.Credentials.Client = client
+			})
+			r.env.Settings.Mode = netconfig.On
+			decision := r.env.Settings.Decide(host)
+			if got, err := r.claimPodCIDRs(t.Context(), host, decision); !slices.Equal(got, []string{"10.251.3.0/24"}) {
+				t.Errorf("the host reports %q and %q: got %v, %v; want the only free block", reported, captureProblem, got, err)
+			}
+			_, _, err := r.startWatches(t.Context(), decision, warn.Set{})
+			if err := errors.Join(err, r.cluster.AwaitSync(t.Context())); err != nil {
+				t.Fatal(err)
+			}
+			if lists := countFullLists(client, "nodes"); lists != 1 {
+				t.Errorf("got %d lists of all Nodes, want only that of the watch", lists)
+			}
+		}
+	}
+}
+
+// countFullLists ignores the requests for one object, which test a permission.
+func countFullLists(client *fake.Clientset, resource string) (count int) {
+	for _, action := range client.Actions() {
+		if list, ok := action.(clienttesting.ListActionImpl); ok && list.Matches("list", resource) && list.ListOptions.Limit != 1 {
+			count++
+		}
+	}
+	return count
 }

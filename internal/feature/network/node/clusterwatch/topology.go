@@ -4,6 +4,8 @@
 package clusterwatch
 
 import (
+	"context"
+	"encoding/json"
 	"maps"
 	"net/netip"
 	"slices"
@@ -12,6 +14,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
@@ -66,6 +69,31 @@ func (w *Watch) hostCIDRsOf(nodes []*v1.Node, directory *peer.Directory) service
 		}
 	}
 	return hosts
+}
+
+// PublishedCIDRs returns the pod CIDRs in the other Nodes' peer annotations, unchecked. It returns none if the settings need no watch on
+// Nodes, or if RBAC denies it. It starts that watch even if Start has not, so that a host cannot avoid it by declining the cluster network.
+func (w *Watch) PublishedCIDRs(ctx context.Context) (cidrs []netip.Prefix, _ error) {
+	if w.Settings.Mode == netconfig.Off || !w.Settings.WatchesNodes() {
+		return nil, nil
+	}
+	if w.nodes == nil {
+		if err := w.startPeers(ctx); err != nil || w.nodes == nil {
+			return nil, err
+		}
+	}
+	waiting, cancel := context.WithTimeout(ctx, apiaccess.Timeout)
+	defer cancel()
+	if err := w.nodes.AwaitSync(waiting); err != nil {
+		return nil, err
+	}
+	for name, node := range *w.nodes.Snapshot() {
+		var record peer.Record
+		if name != w.NodeName && json.Unmarshal([]byte(node.Annotations[networkpb.AnnotationPeer]), &record) == nil {
+			cidrs = append(cidrs, record.PodCIDRs[:min(len(record.PodCIDRs), 2)]...)
+		}
+	}
+	return cidrs, nil
 }
 
 // Directory returns the Tombolo nodes as of the last ReadTopology. It is safe for concurrent use.

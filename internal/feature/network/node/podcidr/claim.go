@@ -5,7 +5,6 @@ package podcidr
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -25,7 +24,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/clusterwatch"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
@@ -54,8 +52,11 @@ type Claimer struct {
 	claimedAt time.Time
 }
 
-// PodCIDRs returns the CIDRs for the built-in pod network, or none to keep the installed ones.
-func (c *Claimer) PodCIDRs(ctx context.Context, host *networkpb.InspectResponse) ([]string, error) {
+// Published returns the pod CIDRs that the other Nodes publish. They matter because a CIDR from --pod-cidr has no Lease.
+type Published func() ([]netip.Prefix, error)
+
+// PodCIDRs returns the CIDRs for the built-in pod network, or none to keep the installed ones. It calls published only to claim a block.
+func (c *Claimer) PodCIDRs(ctx context.Context, host *networkpb.InspectResponse, published Published) ([]string, error) {
 	if len(c.Settings.PodCIDRs) > 0 || len(c.Settings.Pool) == 0 {
 		return networkpb.Strings(c.Settings.PodCIDRs), nil
 	}
@@ -73,7 +74,7 @@ func (c *Claimer) PodCIDRs(ctx context.Context, host *networkpb.InspectResponse)
 					return err
 				}
 			}
-			next, err = claimBlocks(ctx, client, node, c.Settings, host)
+			next, err = claimBlocks(ctx, client, node, c.Settings, host, published)
 			return err
 		})
 		if apiaccess.IsDenied(err) {
@@ -125,6 +126,7 @@ func isOwner(node *v1.Node, lease *coordinationv1.Lease) bool {
 // other Nodes publish, nor the host's subnets and routes. It prefers the blocks that the host already uses.
 func claimBlocks(
 	ctx context.Context, client kubernetes.Interface, node *v1.Node, settings *netconfig.Settings, host *networkpb.InspectResponse,
+	published Published,
 ) (*claim, error) {
 	current, _ := networkpb.Parse(host.GetPodCidrs(), netip.ParsePrefix)
 	subnets, _ := networkpb.Parse(slices.Concat(host.GetSubnets(), host.GetRoutes()), netip.ParsePrefix)
@@ -148,8 +150,8 @@ func claimBlocks(
 		}
 	}
 	inUse := sync.OnceValues(func() ([]netip.Prefix, error) {
-		published, err := publishedCIDRs(ctx, client, node.Name, settings)
-		return append(published, serviceCIDRs...), err
+		others, err := published()
+		return append(others, serviceCIDRs...), err
 	})
 	c := &claim{node: node.UID}
 	for _, cidr := range effectivePool(settings.Pool, serviceCIDRs, host.GetIpv6()) {
@@ -176,35 +178,6 @@ func claimBlocks(
 		}
 	}
 	return c, nil
-}
-
-// publishedCIDRs returns the pod CIDRs in the other Nodes' peer annotations, because a CIDR from --pod-cidr has no Lease. It returns none
-// if the settings need no watch on Nodes, or if RBAC denies listing them.
-func publishedCIDRs(
-	ctx context.Context, client kubernetes.Interface, except string, settings *netconfig.Settings,
-) (cidrs []netip.Prefix, err error) {
-	if settings.Mode == netconfig.Off || !settings.WatchesNodes() {
-		return nil, nil
-	}
-	for options := (metav1.ListOptions{Limit: 500}); ; {
-		nodes, err := client.CoreV1().Nodes().List(ctx, options)
-		err = apierr.Classify(err)
-		if apiaccess.IsDenied(err) {
-			return nil, nil
-		} else if err != nil {
-			return nil, fmt.Errorf("listing Nodes: %w", err)
-		}
-		for i := range nodes.Items {
-			var record peer.Record
-			if node := &nodes.Items[i]; node.Name != except && json.Unmarshal([]byte(node.Annotations[networkpb.AnnotationPeer]), &record) == nil {
-				cidrs = append(cidrs, record.PodCIDRs[:min(len(record.PodCIDRs), 2)]...)
-			}
-		}
-		options.Continue = nodes.Continue
-		if options.Continue == "" {
-			return cidrs, nil
-		}
-	}
 }
 
 // claimOne returns the first candidate pod CIDR whose Lease the node already holds or succeeds in creating, or else an invalid prefix.

@@ -35,9 +35,11 @@ func node(name string, uid types.UID) *v1.Node {
 	return &v1.Node{Name: name, UID: uid}
 }
 
+func nonePublished() ([]netip.Prefix, error) { return nil, nil }
+
 func mustClaim(t *testing.T, client *fake.Clientset, n *v1.Node, host *report) *claim {
 	t.Helper()
-	c, err := claimBlocks(t.Context(), client, n, &netconfig.Settings{Pool: smallPool}, host)
+	c, err := claimBlocks(t.Context(), client, n, &netconfig.Settings{Pool: smallPool}, host, nonePublished)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +61,7 @@ func TestPodCIDRClaimsAreUniqueUntilThePoolIsExhausted(t *testing.T) {
 		if !slices.Equal(blocks, []string{"10.251.0.0/24", "10.251.1.0/24", "10.251.2.0/24", "10.251.3.0/24"}) {
 			t.Errorf("racing %t: blocks = %v, want each block once", racing, blocks)
 		}
-		if _, err := claimBlocks(t.Context(), client, node("e", "1"), &netconfig.Settings{Pool: smallPool}, host); !errdefs.IsResourceExhausted(err) {
+		if _, err := claimBlocks(t.Context(), client, node("e", "1"), &netconfig.Settings{Pool: smallPool}, host, nonePublished); !errdefs.IsResourceExhausted(err) {
 			t.Errorf("racing %t: got %v, want ResourceExhausted", racing, err)
 		}
 	}
@@ -114,7 +116,7 @@ func TestPodCIDRClaimsPerNodeAreBounded(t *testing.T) {
 	} {
 		client, host := cluster(), &report{}
 		for round := range 8 {
-			c, err := claimBlocks(t.Context(), client, node("a", "1"), &netconfig.Settings{Pool: smallPool}, host)
+			c, err := claimBlocks(t.Context(), client, node("a", "1"), &netconfig.Settings{Pool: smallPool}, host, nonePublished)
 			if err == nil {
 				next(host, c.blocks[0].String(), round)
 			} else if !errdefs.IsResourceExhausted(err) {
@@ -125,7 +127,7 @@ func TestPodCIDRClaimsPerNodeAreBounded(t *testing.T) {
 		if err != nil || len(leases.Items) != 2 {
 			t.Errorf("%s: the Node holds %d Leases, want 2: %v", name, len(leases.Items), err)
 		}
-		if _, err := claimBlocks(t.Context(), client, node("a", "1"), &netconfig.Settings{Pool: []netip.Prefix{netip.MustParsePrefix("10.252.0.0/16")}}, host); err != nil {
+		if _, err := claimBlocks(t.Context(), client, node("a", "1"), &netconfig.Settings{Pool: []netip.Prefix{netip.MustParsePrefix("10.252.0.0/16")}}, host, nonePublished); err != nil {
 			t.Errorf("%s: after a change of the pool: %v", name, err)
 		}
 	}
@@ -133,7 +135,7 @@ func TestPodCIDRClaimsPerNodeAreBounded(t *testing.T) {
 
 func TestPodCIDRClaimIsVerifiedByName(t *testing.T) {
 	client, own, settings := cluster(), node("a", "1"), &netconfig.Settings{Pool: smallPool}
-	c, err := claimBlocks(t.Context(), client, own, settings, &report{})
+	c, err := claimBlocks(t.Context(), client, own, settings, &report{}, nonePublished)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -157,18 +159,4 @@ func TestPodCIDRClaimIsVerifiedByName(t *testing.T) {
 		t.Fatal(err)
 	}
 	requireValid("without the Lease", own, host, false)
-}
-
-func TestPodCIDRClaimAvoidsOtherNodesCIDRs(t *testing.T) {
-	for _, reported := range []string{"", "10.251.0.0/24", "10.251.1.0/24", "10.251.2.0/24", "10.251.3.7/24"} {
-		client, fixed := cluster("10.251.2.0/24"), node("fixed", "2")
-		fixed.Annotations = map[string]string{networkpb.AnnotationPeer: `{"version":1,"podCIDRs":["10.251.0.0/23"]}`}
-		if err := client.Tracker().Add(fixed); err != nil {
-			t.Fatal(err)
-		}
-		c := mustClaim(t, client, node("a", "1"), &report{PodCidrs: []string{reported}})
-		if !slices.Equal(networkpb.Strings(c.blocks), []string{"10.251.3.0/24"}) {
-			t.Errorf("the host reports %q: blocks = %v, want the only free one", reported, c.blocks)
-		}
-	}
 }
