@@ -41,12 +41,11 @@ type UpgradeServiceClient interface {
 	GetState(ctx context.Context, in *GetStateRequest, opts ...grpc.CallOption) (*GetStateResponse, error)
 	// Upload sends a binary. The host verifies it, responds, and restarts for the trial. The response may be lost in that restart.
 	// The errors are:
-	//
-	//	PERMISSION_DENIED    the host's owner has not allowed upgrades
-	//	FAILED_PRECONDITION  a trial is in progress, or the binary has failed, now or earlier; GetState has the failure
-	//	INVALID_ARGUMENT     the header is invalid, or the data does not match it
-	//	ABORTED              another Upload has not finished yet
-	//	RESOURCE_EXHAUSTED   the host's disk is full
+	//   PERMISSION_DENIED    the host's owner has not allowed upgrades
+	//   FAILED_PRECONDITION  a trial is in progress, or the binary has failed, now or earlier; GetState has the failure
+	//   INVALID_ARGUMENT     the header is invalid, or the data does not match it
+	//   ABORTED              another Upload has not finished yet
+	//   RESOURCE_EXHAUSTED   the host's disk is full
 	Upload(ctx context.Context, opts ...grpc.CallOption) (grpc.ClientStreamingClient[UploadRequest, UploadResponse], error)
 	// Confirm installs the binary that is on trial. It is idempotent, and its response may be lost in the restart that follows. It
 	// returns FAILED_PRECONDITION if another binary is running.
@@ -108,12 +107,11 @@ type UpgradeServiceServer interface {
 	GetState(context.Context, *GetStateRequest) (*GetStateResponse, error)
 	// Upload sends a binary. The host verifies it, responds, and restarts for the trial. The response may be lost in that restart.
 	// The errors are:
-	//
-	//	PERMISSION_DENIED    the host's owner has not allowed upgrades
-	//	FAILED_PRECONDITION  a trial is in progress, or the binary has failed, now or earlier; GetState has the failure
-	//	INVALID_ARGUMENT     the header is invalid, or the data does not match it
-	//	ABORTED              another Upload has not finished yet
-	//	RESOURCE_EXHAUSTED   the host's disk is full
+	//   PERMISSION_DENIED    the host's owner has not allowed upgrades
+	//   FAILED_PRECONDITION  a trial is in progress, or the binary has failed, now or earlier; GetState has the failure
+	//   INVALID_ARGUMENT     the header is invalid, or the data does not match it
+	//   ABORTED              another Upload has not finished yet
+	//   RESOURCE_EXHAUSTED   the host's disk is full
 	Upload(grpc.ClientStreamingServer[UploadRequest, UploadResponse]) error
 	// Confirm installs the binary that is on trial. It is idempotent, and its response may be lost in the restart that follows. It
 	// returns FAILED_PRECONDITION if another binary is running.
