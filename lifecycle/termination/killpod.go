@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
@@ -129,7 +130,17 @@ func (t *Terminator) stopInParallel(ctx context.Context, req Request) error {
 		})
 	}
 	wg.Wait()
-	return errors.Join(errs...)
+	err := errors.Join(errs...)
+	if ctx.Err() == nil && !errdefs.IsUnavailable(err) {
+		// The host was reachable while the other containers stopped, so a late retry must not refund that time.
+		now := t.opts.Clock.Now()
+		for i, result := range results {
+			if errs[i] != nil {
+				result.budget.suspend(now, now, errorRetryDelay)
+			}
+		}
+	}
+	return err
 }
 
 // aliveContainers returns the containers that are running or in the unknown state, including exit hook containers.
