@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"google.golang.org/grpc"
@@ -27,7 +28,7 @@ import (
 type filteringNode struct {
 	*reporter
 	// denied holds the requests that RBAC denies, as "verb resource".
-	denied []string
+	denied atomic.Pointer[[]string]
 	filter *networkpb.Filter
 }
 
@@ -36,15 +37,18 @@ func (n *filteringNode) Configure(_ context.Context, req *networkpb.ConfigureReq
 	return &networkpb.ConfigureResponse{Filtered: n.filter != nil}, nil
 }
 
+func (n *filteringNode) deny(requests ...string) { n.denied.Store(&requests) }
+
 func (n *filteringNode) authorize(action clienttesting.Action) error {
-	if slices.Contains(n.denied, action.GetVerb()+" "+action.GetResource().Resource) {
+	if slices.Contains(*n.denied.Load(), action.GetVerb()+" "+action.GetResource().Resource) {
 		return apierrors.NewForbidden(action.GetResource().GroupResource(), "", errors.New("RBAC"))
 	}
 	return nil
 }
 
 func newFilteringNode(t *testing.T, mode netconfig.Mode, host *report, denied ...string) *filteringNode {
-	n := &filteringNode{denied: denied}
+	n := &filteringNode{}
+	n.deny(denied...)
 	own, open := podOn("a", "own", "10.251.2.5"), podOn("a", "open", "10.251.2.6")
 	client := fake.NewSimpleClientset(isolating("own"))
 	client.PrependReactor("*", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
@@ -101,7 +105,7 @@ func TestMissingPolicyPermissionIsNamedAndFailsClosed(t *testing.T) {
 		if n.filter == nil || len(n.filter.GetOpenIngress()) > 0 || !slices.Contains(n.events, networkpb.ReasonNetworkPolicyFailed) {
 			t.Errorf("without %q, the host got the filter %v, and the Node the events %v", request, n.filter, n.events)
 		}
-		n.denied = nil
+		n.deny()
 		n.sync()
 		n.expectEnforcement()
 	}
@@ -114,7 +118,8 @@ func TestOwnCNIStaysResponsibleForPolicies(t *testing.T) {
 		if err := n.start(); err != nil || n.filter != nil || len(n.events) > 0 {
 			t.Errorf("mode %s: the container's start returned %v, with the filter %v and the events %v", mode, err, n.filter, n.events)
 		}
-		n.report, n.denied = builtInHost("10.251.2.0/24"), []string{"list endpointslices"}
+		n.report = builtInHost("10.251.2.0/24")
+		n.deny("list endpointslices")
 		n.sync()
 		n.expectEnforcement()
 	}
