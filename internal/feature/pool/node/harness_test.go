@@ -135,6 +135,13 @@ func newTestPoolAt(t *testing.T, now time.Time, size int, objects ...runtime.Obj
 	return p
 }
 
+// intercept is PrependReactor for a pool whose pods already run.
+func (p *testPool) intercept(verb, resource string, reaction clienttesting.ReactionFunc) {
+	p.api.Lock()
+	defer p.api.Unlock()
+	p.api.PrependReactor(verb, resource, reaction)
+}
+
 // compareAndSwap adds the resource version check that the fake clientset lacks.
 func (p *testPool) compareAndSwap(action clienttesting.Action) (bool, runtime.Object, error) {
 	p.updating.Lock()

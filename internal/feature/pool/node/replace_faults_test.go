@@ -30,7 +30,7 @@ var replacementWrites = []string{
 // failAtWrite ends the API server at a write of a replacement. If applied is set, only the response to that write is lost.
 func (p *testPool) failAtWrite(step int, applied bool) {
 	var done atomic.Int64
-	p.api.PrependReactor("*", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
+	p.intercept("*", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
 		n := int(done.Load())
 		if n > step || action.GetVerb()+" "+action.GetResource().Resource != replacementWrites[n] {
 			return false, nil, nil

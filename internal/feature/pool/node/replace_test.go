@@ -36,7 +36,7 @@ type shop struct {
 func newShop(t *testing.T) *shop {
 	t.Helper()
 	s := &shop{testPool: newTestPool(t, 2).persist().useLimit(store.TokenLimit{Labels: map[string]string{"location": "berlin"}})}
-	s.api.PrependReactor("list", "pods", s.listPodsOfNode)
+	s.intercept("list", "pods", s.listPodsOfNode)
 	s.must(s.api.Tracker().Add(podOn("other-0", "foreign")))
 	s.old = s.join(0)
 	s.oldConn = s.connect(s.old, 0)

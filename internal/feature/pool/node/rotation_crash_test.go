@@ -154,10 +154,7 @@ func testCrash(t *testing.T, step int, party string) {
 	h.start()
 	p.awaitLink(0)
 	claim := p.slot(0).Claim.ID
-	p.api.Lock()
-	p.api.ReactionChain = slices.Insert(p.api.ReactionChain, 0,
-		clienttesting.Reactor(&clienttesting.SimpleReactor{Verb: "update", Resource: "*", Reaction: c.update}))
-	p.api.Unlock()
+	p.intercept("update", "*", c.update)
 	killCommand := c.runCommand()
 	p.eventually("the rotation has reached the step", c.reached.Load)
 
