@@ -6,9 +6,13 @@ package durability
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
 
 // cniResultsDir is libcni's cache, which containerd cannot move. Its files are named NETWORK-SANDBOX-INTERFACE.
@@ -36,6 +40,23 @@ func (g *Guard) tearDown(ctx context.Context, sandbox string, call func(context.
 		g.opts.Logger.Info("Removed a damaged CNI result", "file", path)
 	}
 	return call(ctx)
+}
+
+// syncResults makes the removal of stopped sandboxes' results durable. It must precede the removal of a sandbox, which containerd syncs:
+// a power cut would otherwise bring back a result that nothing removes.
+func (g *Guard) syncResults() {
+	if err := g.syncDir(g.cniResultsDir); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		g.opts.Logger.Debug("Failed to sync the CNI results", "error", err)
+	}
+}
+
+func syncDir(dir string) error {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	return atomicfile.SyncDir(root, ".")
 }
 
 // damagedResults returns the paths of a sandbox's results that are not JSON.

@@ -50,6 +50,7 @@ type Guard struct {
 	pulls         *pullTracker
 	downloads     Downloads
 	cniResultsDir string
+	syncDir       func(string) error
 	sandboxImage  atomic.Pointer[syncedSandboxImage]
 	warnUnsynced  sync.Once
 	// hourBegan is the start of the hour that the downloads' idle time does not include yet. Only maintain uses it.
@@ -62,7 +63,7 @@ type Guard struct {
 // New returns a Guard. It does not call containerd.
 func New(o Options) *Guard {
 	clientOptions := cri.ClientOptions{Observer: o.Observer, Clock: o.Clock}
-	g := &Guard{opts: o, cniResultsDir: cniResultsDir, recovering: semaphore.NewWeighted(1)}
+	g := &Guard{opts: o, cniResultsDir: cniResultsDir, syncDir: syncDir, recovering: semaphore.NewWeighted(1)}
 	g.containerd = newContainerd(o.Runtime, cri.NewClient(o.Runtime, clientOptions))
 	g.guarded = cri.NewClient(g.Conn(o.Runtime), clientOptions)
 	g.downloads = NewDownloads(o.Runtime, o.RootDir)
@@ -159,6 +160,7 @@ func (c guardedConn) Invoke(ctx context.Context, method string, args, reply any,
 	case *runtimeapi.StopPodSandboxRequest:
 		return g.tearDown(ctx, request.GetPodSandboxId(), call)
 	case *runtimeapi.RemovePodSandboxRequest:
+		g.syncResults()
 		return g.tearDown(ctx, request.GetPodSandboxId(), call)
 	case *runtimeapi.ImageStatusRequest:
 		return g.afterRecovery(ctx, call, func() error { return call(ctx) })

@@ -118,6 +118,8 @@ func (f *fakeContainerd) Invoke(ctx context.Context, _ string, args, reply any, 
 	case *runtimeapi.StopPodSandboxRequest:
 		f.steps = append(f.steps, "stop")
 		return f.stopErr
+	case *runtimeapi.RemovePodSandboxRequest:
+		f.steps = append(f.steps, "remove")
 	default:
 		f.read(reply)
 	}
@@ -352,4 +354,16 @@ func TestTeardownRemovesADamagedResultOfTheTestSandbox(t *testing.T) {
 	if _, err := os.Stat(result); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("the empty result is left: %v", err)
 	}
+}
+
+func TestRemovedResultsAreSyncedBeforeTheSandboxIsRemoved(t *testing.T) {
+	f := newFake(t)
+	f.guard.syncDir = func(dir string) error {
+		f.steps = append(f.steps, "sync")
+		if err := syncDir(dir); err != nil {
+			t.Error(err)
+		}
+		return errors.New("a failed sync does not keep the sandbox")
+	}
+	f.wantSteps(f.guard.Client().RemoveSandbox(t.Context(), "a1"), "sync remove")
 }
