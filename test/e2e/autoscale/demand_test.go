@@ -4,9 +4,12 @@
 package autoscale
 
 import (
+	"errors"
 	"fmt"
+	"os/exec"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -74,6 +77,12 @@ func TestAutoscalerServesAGangAndALeavingJob(t *testing.T) {
 	framework.Must(t, pods.Delete(t.Context(), saving.Name, *metav1.NewDeleteOptions(1)))
 	p.AwaitPodReady(p.awaitJobPod("train", func(pod v1.Pod) bool { return pod.UID != saving.UID }))
 	framework.Must(t, <-left)
+	poll.Eventually(t, framework.Timeout, "the deletion of the machine that has left", func() error {
+		if len(p.cloud.Names()) > len(gang) {
+			return poll.ErrNotYet
+		}
+		return nil
+	})
 	p.requireCreated(3)
 }
 
@@ -84,9 +93,13 @@ func toleratingPod(f *framework.Fixture, name, memory string) *v1.Pod {
 	return pod
 }
 
+// leave accepts that its command is killed, because the autoscaler deletes the machine as soon as its slot is freed.
 func leave(t *testing.T, m *testpool.CloudMachine) error {
 	_, err := m.Host.Exec(t.Context(), m.Env.Binary, "host", "leave",
 		"--root", m.RootDir(), "--containerd", m.Host.ContainerdSocket(), "--pod-logs-dir", m.LogsDir())
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.Sys().(syscall.WaitStatus).Signal() == syscall.SIGKILL {
+		return nil
+	}
 	return err
 }
 
