@@ -54,7 +54,7 @@
 // libcni does not sync the result that it caches for a sandbox, and its older versions fail every teardown on an empty one
 // (https://github.com/containerd/containerd/issues/8197). After a failed teardown of a Tombolo pod's sandbox or of the test sandbox, the
 // Guard removes the damaged results of that sandbox and repeats the call. libcni does not sync the removal of a result either, so the
-// Guard does before containerd forgets the sandbox.
+// Guard does when it removes a sandbox.
 //
 // # Limits
 //

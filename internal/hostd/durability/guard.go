@@ -161,6 +161,7 @@ func (c guardedConn) Invoke(ctx context.Context, method string, args, reply any,
 		return g.tearDown(ctx, request.GetPodSandboxId(), call)
 	case *runtimeapi.RemovePodSandboxRequest:
 		g.syncResults()
+		defer g.syncResults() // the call also stops a sandbox that has not been stopped
 		return g.tearDown(ctx, request.GetPodSandboxId(), call)
 	case *runtimeapi.ImageStatusRequest:
 		return g.afterRecovery(ctx, call, func() error { return call(ctx) })

@@ -356,7 +356,7 @@ func TestTeardownRemovesADamagedResultOfTheTestSandbox(t *testing.T) {
 	}
 }
 
-func TestRemovedResultsAreSyncedBeforeTheSandboxIsRemoved(t *testing.T) {
+func TestRemovalOfASandboxSyncsTheResults(t *testing.T) {
 	f := newFake(t)
 	f.guard.syncDir = func(dir string) error {
 		f.steps = append(f.steps, "sync")
@@ -365,5 +365,5 @@ func TestRemovedResultsAreSyncedBeforeTheSandboxIsRemoved(t *testing.T) {
 		}
 		return errors.New("a failed sync does not keep the sandbox")
 	}
-	f.wantSteps(f.guard.Client().RemoveSandbox(t.Context(), "a1"), "sync remove")
+	f.wantSteps(f.guard.Client().RemoveSandbox(t.Context(), "a1"), "sync remove sync")
 }

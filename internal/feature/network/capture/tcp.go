@@ -184,11 +184,11 @@ func (p *Proxy) complete(syn heldSYN, flow *tunnel.Flow, pending *handshake) (*n
 	expired := make(chan struct{})
 	timer := p.opts.Clock.AfterFunc(handshakeTimeout, func() { flow.Abort(networkpb.Reason_REASON_TIMEOUT); close(expired) })
 	defer timer.Stop()
-	if p.opts.SharedBackends {
-		p.forgetPredecessor(flow.Target)
-	}
 	if err := flow.AwaitConfirmation(); err != nil {
 		return nil, err
+	}
+	if p.opts.SharedBackends {
+		p.forgetPredecessor(flow.Target)
 	}
 	pending.confirmed.Store(true)
 	syn.approve()

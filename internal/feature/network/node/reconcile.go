@@ -116,6 +116,7 @@ func (c *Controller) configure(ctx context.Context, found warn.Set) (offReason s
 // with all Nodes for each join, and might never finish within the claim's deadline.
 func (c *Controller) claimPodCIDRs(ctx context.Context, host *networkpb.InspectResponse, d netconfig.Decision) ([]string, error) {
 	return c.claimer.PodCIDRs(ctx, host, func() ([]netip.Prefix, error) {
+		c.startup.setListing(true)
 		if _, _, err := c.startWatches(ctx, d, warn.Set{}); err != nil { // configureCluster reports a denial
 			return nil, err
 		}

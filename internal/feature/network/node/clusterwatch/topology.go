@@ -72,7 +72,8 @@ func (w *Watch) hostCIDRsOf(nodes []*v1.Node, directory *peer.Directory) service
 }
 
 // PublishedCIDRs returns the pod CIDRs in the other Nodes' peer annotations, unchecked. It returns none if the settings need no watch on
-// Nodes, or if RBAC denies it. It starts that watch even if Start has not, so that a host cannot avoid it by declining the cluster network.
+// Nodes, or if RBAC denies that or the one on Leases. It starts them even if Start has not, so that a host cannot avoid the check by
+// declining the cluster network.
 func (w *Watch) PublishedCIDRs(ctx context.Context) (cidrs []netip.Prefix, _ error) {
 	if w.Settings.Mode == netconfig.Off || !w.Settings.WatchesNodes() {
 		return nil, nil
