@@ -43,6 +43,21 @@ func TestOverdueMachineIsKeptWithoutProof(t *testing.T) {
 	}
 }
 
+// An unlisted machine does not count toward the pause, which therefore ends.
+func TestBriefOmissionDuringAnOutageDeletesNoOverdueMachine(t *testing.T) {
+	w, machines := fleetWorld(t, 1)
+	m := machines[0]
+	w.evicts = false
+	w.outage = w.now.Add(time.Hour)
+	w.run(time.Minute)
+	m.overdue = true
+	m.omitted = w.now.Add(vanishTime - Period)
+	w.run(2 * vanishTime)
+	if !m.gone.IsZero() || !m.node {
+		t.Errorf("the machine is %+v\n%s", m, w.stored)
+	}
+}
+
 func TestOverdueMachineKeepsItsNodeWhileTheDriverListsIt(t *testing.T) {
 	w, name := overdueWorld(t)
 	m := w.vms[name]

@@ -71,7 +71,7 @@ func (h *failureHandler) failure(m *poolMachine) (reason, why string) {
 	case m.view.Freed && !claimed:
 		return classifyFailure(m, "MachineReleased", "the pool has freed its slot")
 	case m.keptBy(h.plan.State.Pause, h.in.Now):
-	case m.view.Overdue && !m.view.ready() && !m.blocksRollout():
+	case m.view.Overdue && !m.view.ready() && !m.blocksRollout() && !h.in.mayReappear(m): // its omission may have ended a pause
 		return classifyFailure(m, "MachineAbsent", "its host has been disconnected for the pool's releaseAfter")
 	case claimed:
 		return h.nodeFailure(m)

@@ -14,6 +14,11 @@ func (s *snapshot) listedAfter(start time.Time, duration time.Duration) bool {
 	return !start.IsZero() && !s.ListedAt.Before(start.Add(duration))
 }
 
+// mayReappear reports whether the driver's list has lacked a machine for less than vanishTime.
+func (s *snapshot) mayReappear(m *poolMachine) bool {
+	return !m.Missing.IsZero() && !m.Unlisted && !s.listedAfter(m.Missing, vanishTime)
+}
+
 // inFlight reports whether the outcome of a machine's create or delete is still unknown. The machine gets no other call meanwhile.
 func (s *snapshot) inFlight(m *poolMachine) bool { return s.Results[m.name] == InFlight }
 

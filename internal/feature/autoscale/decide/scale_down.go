@@ -70,7 +70,7 @@ func (r *idleRemover) removable(m *poolMachine) bool {
 	maybeUnlisted := m.view.connected() && !r.in.Listed[m.name] && !m.Unlisted
 	// A disconnected machine that has been missing from the driver's list for less than vanishTime is kept too, because
 	// delete may not find it.
-	maybeUnlisted = maybeUnlisted || !m.view.connected() && !m.Missing.IsZero() && !m.Unlisted && !r.in.listedAfter(m.Missing, vanishTime)
+	maybeUnlisted = maybeUnlisted || !m.view.connected() && r.in.mayReappear(m)
 	// A machine does not count as idle right after a failed consolidation, because the evicted pod's replacement may need it.
 	unused := m.emptied() || m.Move.Started.IsZero() && r.in.lasted(m.Idle, r.in.IdleTime)
 	return m.Settled && unused && !m.Protected() && !r.verifier.unverified(m) && !m.blocksRollout() && !maybeUnlisted
