@@ -397,6 +397,7 @@ bench-scale: build ## Measure a pool of 100 hosts, 5,000 Services, 30,000 pods a
 	$(if $(ARGS),,$(WITH_PARTS) go run ./test/bench/scale -services 100,1000,5000)
 	$(if $(ARGS),,$(WITH_PARTS) go run ./test/bench/scale -cluster-pods 3000,30000)
 	$(if $(ARGS),,$(WITH_PARTS) go run ./test/bench/scale -operations -hosts 20)
+	$(if $(ARGS),,$(WITH_PARTS) go run ./test/bench/scale -operations -hosts 100)
 
 .PHONY: bench-traffic
 bench-traffic: build ## Count an idle host's traffic on the link, and fail above 10 MB a day; needs root, takes 15 minutes

@@ -25,8 +25,13 @@ const systemCgroup = "system"
 // controlPlaneCgroup is a sibling of the hosts' cgroups. No host can have this name.
 const controlPlaneCgroup = "control.plane"
 
-// controlPlaneWeight is the CPU weight of the control plane, relative to that of one host.
-const controlPlaneWeight = 4
+// Values of Options.ControlPlaneWeight.
+const (
+	// testWeight applies with Options.SaveCPU.
+	testWeight = 4
+	// MaxControlPlaneWeight is the limit of cgroup v2.
+	MaxControlPlaneWeight = 100
+)
 
 // A hierarchy is one mounted cgroup tree: one of several in v1 and hybrid set-ups, the only one in v2.
 type hierarchy struct {
@@ -108,7 +113,7 @@ func (h hierarchy) makeCgroup(hybrid bool, path ...string) error {
 //
 // The kernel divides the CPUs evenly among the cgroups of all testbeds and the cgroup or autogroup of the tests. In the latter, all control
 // planes would have to split one share with every test, node process and kubectl. A nice value has no effect across these groups.
-func addToControlPlaneCgroup(id string, pid int) error {
+func addToControlPlaneCgroup(id string, pid, relativeWeight int) error {
 	all, err := hierarchies()
 	if err != nil {
 		return err
@@ -117,9 +122,9 @@ func addToControlPlaneCgroup(id string, pid int) error {
 		if !h.hasCPUController() {
 			continue
 		}
-		file, weight := "cpu.shares", 1024*controlPlaneWeight
+		file, weight := "cpu.shares", 1024*relativeWeight
 		if h.unified {
-			file, weight = "cpu.weight", 100*controlPlaneWeight
+			file, weight = "cpu.weight", 100*relativeWeight
 		}
 		if err := h.makeCgroup(len(all) > 1, runCgroup(id), controlPlaneCgroup); err != nil {
 			return err

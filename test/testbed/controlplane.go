@@ -4,6 +4,7 @@
 package testbed
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,10 +49,10 @@ func (o Options) saveCPU(cmd *exec.Cmd) *exec.Cmd {
 // runControlPlane starts a component of the control plane.
 func (c *Cluster) runControlPlane(ctx context.Context, name string, args ...string) (*Process, error) {
 	p, err := c.Run(name, c.opts.saveCPU(c.Command(context.WithoutCancel(ctx), name, args...)))
-	if err != nil || !c.opts.SaveCPU {
+	if err != nil || !c.opts.SaveCPU && c.opts.ControlPlaneWeight == 0 {
 		return p, err
 	}
-	if err := addToControlPlaneCgroup(c.id, p.PID()); err != nil {
+	if err := addToControlPlaneCgroup(c.id, p.PID(), cmp.Or(c.opts.ControlPlaneWeight, testWeight)); err != nil {
 		return nil, p.failure(fmt.Sprintf("did not start (%v)", err))
 	}
 	return p, nil

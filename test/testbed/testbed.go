@@ -54,6 +54,8 @@ type Options struct {
 	// tests. It also gives the control plane its own cgroup, so that other tests cannot starve it. Benchmarks leave it unset, since they
 	// report the API server's usage.
 	SaveCPU bool
+	// ControlPlaneWeight gives the control plane that cgroup also without SaveCPU. It is the cgroup's CPU weight, relative to one host's.
+	ControlPlaneWeight int
 }
 
 // A Cluster is a running control plane and its hosts.

@@ -61,10 +61,12 @@
 // -operations installs the chart without the gateway, for -hosts hosts on the fake runtime. Helm, kubectl, the plugin, the control plane
 // and "tombolo host" are real, so the StatefulSet controller does the rollout, with the chart's strategy.
 //
-// The kubelet is simulated. It runs each pod as a process with the pod's arguments, environment and ServiceAccount, and with a lower CPU
-// priority than the control plane. It runs the readiness probe at its period until that first passes, and no liveness probe. A pod needs no
-// sandbox and no image pull, and has no memory limit. A round-robin balancer stands in for the pool's Service. The pods and the hosts have
-// GOMAXPROCS=1.
+// The kubelet is simulated. It runs each pod as a process with the pod's arguments, environment and ServiceAccount. It runs the readiness
+// probe at its period until that first passes, and no liveness probe. A pod needs no sandbox and no image pull, and has no memory limit. A
+// round-robin balancer stands in for the pool's Service.
+//
+// The control plane has a cgroup with a high CPU weight. The pods and the hosts have GOMAXPROCS=1. They and the commands run with
+// SCHED_BATCH and a timer slack of 5 ms.
 //
 // A join lasts until each Node is Ready and serves its kubelet API. The upgrade changes the image's tag but not the binary, so no host is
 // upgraded. The CPU times and requests include the fleet's background load, which the operation "Nothing" shows. They omit the controller

@@ -18,8 +18,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// enterPod runs in a new mount namespace. It presents the directory $1 as the ServiceAccount's volume, and runs the other arguments. A real
-// control plane has its own CPUs, so the pod gets a lower priority.
+// enterPod runs in a new mount namespace. It presents the directory $1 as the ServiceAccount's volume, and runs the other arguments. The pod
+// gets a lower priority than this process, which serves the load balancer and the runtimes.
 const enterPod = `mount -t tmpfs tmpfs /var/run
 mkdir -p /var/run/secrets/kubernetes.io
 ln -s "$1" /var/run/secrets/kubernetes.io/serviceaccount

@@ -156,6 +156,9 @@ func (o options) inCluster(ctx context.Context, out io.Writer, measure func(cont
 	}
 	defer func() { err = errors.Join(err, done()) }()
 	options := testbed.Options{APIServerFlags: append(b.audit.flags(), apiServerFlags...), Images: images.MinimalSet}
+	if o.operations { // hundreds of processes would starve it, whereas a real one has its own CPUs
+		options.ControlPlaneWeight = testbed.MaxControlPlaneWeight
+	}
 	if b.cluster, err = testbed.Start(ctx, options); err != nil {
 		return err
 	}

@@ -41,6 +41,9 @@ type operations struct {
 type cpuTimes struct{ apiServer, pods, hosts, commands time.Duration }
 
 func measureOperations(ctx context.Context, b *bench) error {
+	if err := batchWakeups(); err != nil {
+		return err
+	}
 	o := &operations{release: &release{bench: b, hostEnv: []string{oneThread}}}
 	balancer, err := fleet.NewBalancer(ctx, b.cluster.Address(), b.size)
 	if err != nil {
