@@ -33,6 +33,9 @@ import (
 const (
 	// handshakeTimeout bounds the time from accepting a connection to sending the greeting.
 	handshakeTimeout = 10 * time.Second
+	// requestTimeout replaces it for a handler in Options.Others. A join makes several API requests in turn, so on a busy API server a
+	// short limit would only add the load of its repetition. The client waits 30 s.
+	requestTimeout = 25 * time.Second
 	// maxHandshakes limits unauthenticated connections. A real host authenticates quickly, so old connections are evicted first.
 	maxHandshakes = 64
 	// acceptRetryDelay is the delay after an Accept error such as EMFILE.
@@ -58,8 +61,8 @@ type Options struct {
 	// Notice is called for each accepted connection, with the ALPN entries of its ClientHello. It returns a short line for the greeting,
 	// or "". Optional.
 	Notice func(cert *x509.Certificate, protocols []string) string
-	// Others maps additional ALPN protocols to handlers. A handler owns the connection until it returns, which it must do promptly
-	// and at the latest when ctx is done. Optional.
+	// Others maps additional ALPN protocols to handlers. A handler owns the connection until it returns, which it must do at the latest
+	// when ctx is done. Optional.
 	Others map[string]func(ctx context.Context, conn *tls.Conn)
 	// Explain describes a handshake error for an operator.
 	Explain func(error) string
@@ -206,7 +209,7 @@ func (a *Acceptor) accept(ctx context.Context) {
 
 // startHandshake registers the connection with the limiter before it starts a goroutine, so that eviction follows arrival order.
 func (a *Acceptor) startHandshake(ctx context.Context, raw net.Conn) {
-	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	release := a.limiter.Add(raw.RemoteAddr(), func() {
 		a.reject(raw, refusedBusy, errBusy)
 		cancel()
@@ -220,22 +223,28 @@ func (a *Acceptor) startHandshake(ctx context.Context, raw net.Conn) {
 
 // handshake authenticates a connection and dispatches it by ALPN protocol. The connection is closed when ctx is done.
 func (a *Acceptor) handshake(ctx context.Context, raw net.Conn, release func()) {
-	defer context.AfterFunc(ctx, func() { _ = raw.Close() })()
+	abort := func() { _ = raw.Close() }
+	handshaking, cancel := context.WithTimeout(ctx, handshakeTimeout)
+	defer cancel()
+	liftLimit := context.AfterFunc(handshaking, abort)
+	defer liftLimit()
 	var protocols []string
 	secured := tls.Server(raw, readingProtocols(a.o.TLS, &protocols))
-	if err := secured.HandshakeContext(ctx); err != nil {
+	if err := secured.HandshakeContext(handshaking); err != nil {
 		a.handshakeFailed(raw, err)
 		_ = raw.Close()
 		return
 	}
 	if other := a.o.Others[secured.ConnectionState().NegotiatedProtocol]; other != nil {
+		liftLimit()
+		defer context.AfterFunc(ctx, abort)()
 		other(ctx, secured)
 		_ = secured.Close()
 		return
 	}
 	release()
 	if secured.ConnectionState().NegotiatedProtocol == lanes.Protocol {
-		a.admitLane(ctx, secured)
+		a.admitLane(handshaking, secured)
 	} else if !a.admit(secured, protocols) {
 		_ = secured.Close()
 	}
