@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -27,8 +28,11 @@ import (
 
 const (
 	// retryPeriod is how often pending CSRs are reviewed again. A node pod often submits its CSR before its status has an address.
-	retryPeriod    = 5 * time.Second
-	requestTimeout = 10 * time.Second
+	retryPeriod = 5 * time.Second
+	// reviewTimeout bounds the requests for one node, and so the age of the pod on which an approval relies.
+	reviewTimeout = 10 * time.Second
+	// concurrentNodes keeps the API server's latency from adding up over the nodes of a pool that start together.
+	concurrentNodes = 16
 )
 
 // Options configure Run. All fields are required.
@@ -49,7 +53,8 @@ func ConfigureClient(config *rest.Config) {
 // approver holds the state of Run.
 type approver struct {
 	Options
-	// reasons holds the last logged reason for each CSR that stays pending.
+	// reasons holds the last logged reason for each CSR that stays pending. mu guards it during the reviews.
+	mu      sync.Mutex
 	reasons map[types.UID]string
 }
 
@@ -84,47 +89,58 @@ func Run(ctx context.Context, o Options) {
 	}
 }
 
-// sync reviews the pending CSRs of the listed nodes. It reads the pods live, because a cached address may belong to another pod
-// by now.
+// sync reviews the pending CSRs of the listed nodes.
 func (a *approver) sync(ctx context.Context, store cache.Store) error {
-	var pending []*certificatesv1.CertificateSigningRequest
-	for _, object := range store.List() {
-		if csr, ok := object.(*certificatesv1.CertificateSigningRequest); ok {
-			if _, ok := a.Policy.pendingNode(csr); ok {
-				pending = append(pending, csr)
-			}
-		}
-	}
-	if len(pending) == 0 {
-		a.reasons = nil
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
+	pending := map[string][]*certificatesv1.CertificateSigningRequest{}
 	reasons := map[types.UID]string{}
-	podsByNode := map[string][]v1.Pod{}
-	for _, csr := range pending {
-		node, _ := a.Policy.pendingNode(csr)
-		if _, listed := podsByNode[node]; !listed {
-			pods, err := a.listPods(ctx, node)
-			if err != nil {
-				return err
-			}
-			podsByNode[node] = pods
-		}
-		err := a.Policy.review(csr, podsByNode[node])
-		if err == nil {
-			err = a.approve(ctx, csr)
-		}
-		if err == nil {
+	for _, object := range store.List() {
+		csr, ok := object.(*certificatesv1.CertificateSigningRequest)
+		if !ok {
 			continue
 		}
-		if reasons[csr.UID] = err.Error(); a.reasons[csr.UID] != err.Error() {
-			a.Logger.Warn("Leaving serving CSR pending", "csr", csr.Name, "user", csr.Spec.Username, "reason", err)
+		if node, ok := a.Policy.pendingNode(csr); ok {
+			pending[node] = append(pending[node], csr)
+			reasons[csr.UID] = a.reasons[csr.UID]
 		}
 	}
 	a.reasons = reasons
+	var reviews errgroup.Group
+	reviews.SetLimit(concurrentNodes)
+	for node, csrs := range pending {
+		reviews.Go(func() error { return a.reviewNode(ctx, node, csrs) })
+	}
+	return reviews.Wait()
+}
+
+// reviewNode reviews the CSRs of one node. It reads the pods live, because a cached address may belong to another pod by now.
+func (a *approver) reviewNode(ctx context.Context, node string, csrs []*certificatesv1.CertificateSigningRequest) error {
+	ctx, cancel := context.WithTimeout(ctx, reviewTimeout)
+	defer cancel()
+	pods, err := a.listPods(ctx, node)
+	if err != nil {
+		return err
+	}
+	for _, csr := range csrs {
+		err := a.Policy.review(csr, pods)
+		if err == nil {
+			err = a.approve(ctx, csr)
+		}
+		if err != nil {
+			a.reportPending(csr, err)
+		}
+	}
 	return nil
+}
+
+// reportPending logs why a CSR stays pending, unless the reason is unchanged.
+func (a *approver) reportPending(csr *certificatesv1.CertificateSigningRequest, reason error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.reasons[csr.UID] == reason.Error() {
+		return
+	}
+	a.reasons[csr.UID] = reason.Error()
+	a.Logger.Warn("Leaving serving CSR pending", "csr", csr.Name, "user", csr.Spec.Username, "reason", reason)
 }
 
 // listPods returns the pods that may run a node. A list of all pods for each CSR would grow with the square of a pool's size.

@@ -29,6 +29,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/fake"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/utils/clock"
 )
@@ -186,22 +187,76 @@ func TestRunApprovesOnceThePodHasItsAddress(t *testing.T) {
 	})
 }
 
+// newSlots returns the valid CSRs and the pods of a pool.
+func newSlots(t *testing.T, size int) (slots []*input) {
+	t.Helper()
+	for slot := range size {
+		node := "burst-" + strconv.Itoa(slot)
+		slots = append(slots, newInput(t, func(in *input) {
+			in.csr.Name = node
+			in.csr.Spec.Username = userPrefix + node
+			in.request.Subject.CommonName = userPrefix + node
+			in.request.DNSNames = []string{node}
+			in.pod.Name = "shore-" + node
+			in.pod.Spec.ServiceAccountName = "shore-burst"
+		}))
+	}
+	return slots
+}
+
+// slowClient takes a second to list the pod of a slot. A reactor cannot, because it runs under a lock.
+type (
+	slowClient struct{ *fake.Clientset }
+	slowCore   struct{ corev1client.CoreV1Interface }
+	slowPods   struct{ corev1client.PodInterface }
+)
+
+func (c slowClient) CoreV1() corev1client.CoreV1Interface { return slowCore{c.Clientset.CoreV1()} }
+
+func (c slowCore) Pods(namespace string) corev1client.PodInterface {
+	return slowPods{c.CoreV1Interface.Pods(namespace)}
+}
+
+func (p slowPods) List(ctx context.Context, options metav1.ListOptions) (*v1.PodList, error) {
+	time.Sleep(time.Second)
+	name, _ := fields.ParseSelectorOrDie(options.FieldSelector).RequiresExactMatch("metadata.name")
+	pod, err := p.Get(ctx, name, metav1.GetOptions{})
+	return &v1.PodList{Items: []v1.Pod{*pod}}, err
+}
+
+func TestLatencyDoesNotAddUpOverTheNodesOfAPool(t *testing.T) {
+	const size = 3 * concurrentNodes
+	synctest.Test(t, func(t *testing.T) {
+		var objects []runtime.Object
+		for _, in := range newSlots(t, size) {
+			objects = append(objects, &in.csr, &in.pod)
+		}
+		client := fake.NewSimpleClientset(objects...)
+		var wg sync.WaitGroup
+		t.Cleanup(wg.Wait)
+		wg.Go(func() {
+			Run(t.Context(), Options{Policy: testPolicy, Client: slowClient{client}, Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler)})
+		})
+		time.Sleep(retryPeriod)
+		csrs, err := client.CertificatesV1().CertificateSigningRequests().List(t.Context(), metav1.ListOptions{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		approved := 0
+		for _, csr := range csrs.Items {
+			approved += len(csr.Status.Conditions)
+		}
+		if approved != size {
+			t.Errorf("approved %d of %d CSRs", approved, size)
+		}
+	})
+}
+
 // TestEachApprovalReadsOnePod submits the CSRs one after the other, as a rollout does.
 func TestEachApprovalReadsOnePod(t *testing.T) {
 	for _, size := range []int{20, 200} {
 		synctest.Test(t, func(t *testing.T) {
-			var slots []*input
-			for slot := range size {
-				node := "burst-" + strconv.Itoa(slot)
-				slots = append(slots, newInput(t, func(in *input) {
-					in.csr.Name = node
-					in.csr.Spec.Username = userPrefix + node
-					in.request.Subject.CommonName = userPrefix + node
-					in.request.DNSNames = []string{node}
-					in.pod.Name = "shore-" + node
-					in.pod.Spec.ServiceAccountName = "shore-burst"
-				}))
-			}
+			slots := newSlots(t, size)
 			client := fake.NewSimpleClientset()
 			var podsRead, approved int
 			client.PrependReactor("list", "pods", func(action clienttesting.Action) (bool, runtime.Object, error) {

@@ -22,5 +22,5 @@
 //
 // # Concurrency
 //
-// Run owns the CSR informer and waits for it. One goroutine makes all decisions.
+// Run owns the CSR informer and waits for it. It reviews the CSRs of several nodes concurrently, and those of one node in turn.
 package approver

@@ -35,8 +35,10 @@ const (
 	// deniedBackoff is the delay before a new CSR after one was denied or failed. It gives the approver time to investigate
 	// without delaying a later approval for long.
 	deniedBackoff = 5 * time.Minute
-	// pollPeriod is how often a pending CSR is checked and reported. Auto-approved CSRs are issued before the first poll.
-	pollPeriod = 5 * time.Second
+	// pollPeriod is when a pending CSR is first checked and reported. Auto-approved CSRs are usually issued by then. The interval doubles up
+	// to maxPollPeriod, because the polls of many nodes would delay their approval.
+	pollPeriod    = 5 * time.Second
+	maxPollPeriod = time.Minute
 	// reminderPeriod is how often an unchanged pending CSR is reported again.
 	reminderPeriod = 5 * time.Minute
 	pollTimeout    = 10 * time.Second
@@ -63,6 +65,8 @@ type requests struct {
 	key    crypto.Signer                                         // for the pending CSR or the next one
 	name   string                                                // of the pending CSR, or ""
 	uid    types.UID
+	// createdAt is when the pending CSR was submitted, and nextPoll the earliest time of its next check.
+	createdAt, nextPoll time.Time
 	// deniedAt is when the latest CSR was found to be denied or failed.
 	deniedAt time.Time
 	// state is why there is no certificate yet; reportedAt is when that was last reported.
@@ -152,6 +156,7 @@ func (r *requests) create(ctx context.Context, client certificatesclient.Certifi
 		return nil, ctx.Err() // the manager was stopped, and reset may already have dropped the key
 	}
 	r.name, r.uid, r.deniedAt, r.reportedAt = created.Name, created.UID, time.Time{}, time.Time{}
+	r.createdAt, r.nextPoll = r.clock.Now(), time.Time{}
 	r.state = fmt.Errorf("CSR %s was created", created.Name)
 	return created, nil
 }
@@ -187,7 +192,7 @@ func (r *requests) failed(err error) error {
 	return err
 }
 
-// monitor polls and reports the pending CSR every pollPeriod, until ctx is canceled or keepGoing returns false.
+// monitor polls and reports the pending CSR, until ctx is canceled or keepGoing, which it calls every pollPeriod, returns false.
 func (r *requests) monitor(ctx context.Context, keepGoing func() bool) {
 	ticker := r.clock.NewTicker(pollPeriod)
 	defer ticker.Stop()
@@ -196,12 +201,26 @@ func (r *requests) monitor(ctx context.Context, keepGoing func() bool) {
 		case <-ctx.Done():
 			return
 		case <-ticker.C():
-			r.poll(ctx)
+			if r.takePoll() {
+				r.poll(ctx)
+			}
 			if !keepGoing() {
 				return
 			}
 		}
 	}
+}
+
+// takePoll reports whether a poll is due, and if so schedules the next one.
+func (r *requests) takePoll() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	now := r.clock.Now()
+	if now.Before(r.nextPoll) {
+		return false
+	}
+	r.nextPoll = now.Add(min(now.Sub(r.createdAt), maxPollPeriod))
+	return true
 }
 
 func (r *requests) poll(ctx context.Context) {

@@ -170,6 +170,9 @@ func TestPendingCSRIsReportedPeriodicallyWithRemedy(t *testing.T) {
 		if len(a.events) != 3 || !strings.HasPrefix(a.events[0], "Warning CertificateWaiting No client certificate yet: ") || !strings.Contains(a.events[0], remedy) {
 			t.Errorf("events %q", a.events)
 		}
+		if requests := len(a.api.Actions()); requests > 15 {
+			t.Errorf("%d requests in 11 minutes, want about one per minute", requests)
+		}
 	})
 }
 
