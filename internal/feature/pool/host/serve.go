@@ -5,6 +5,7 @@ package host
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"log/slog"
 	"sync"
@@ -77,7 +78,7 @@ func (m Membership) serveClaim(ctx context.Context, claim string, serve ServeFun
 	watch.Go(func() {
 		for backoff.Sleep(serving, m.Files.Clock, pollPeriod) {
 			// Any other read error, such as EMFILE, must not interrupt the link.
-			if _, err := m.Files.Leaf(); errdefs.IsNotFound(err) || m.joinedAgain(claim) {
+			if cert, err := m.Files.Leaf(); errdefs.IsNotFound(err) || err == nil && !isFor(cert, claim) {
 				stop(errCertificateGone)
 			}
 		}
@@ -92,11 +93,12 @@ func (m Membership) serveClaim(ctx context.Context, claim string, serve ServeFun
 // joinedAgain reports whether the host has a certificate that is not for claim.
 func (m Membership) joinedAgain(claim string) bool {
 	cert, err := m.Files.Leaf()
-	if err != nil {
-		return false
-	}
-	_, current := pki.PoolOf(cert)
-	return current != claim
+	return err == nil && !isFor(cert, claim)
+}
+
+func isFor(cert *x509.Certificate, claim string) bool {
+	_, certified := pki.PoolOf(cert)
+	return certified == claim
 }
 
 // awaitCertificate waits until the host's identity is complete again, and returns false if ctx is canceled first. A missing file is no

@@ -100,10 +100,17 @@ func (n node) remove(ctx context.Context) error {
 			return fmt.Errorf("waiting for the finalizers %v of Node %s: %w", existing.Finalizers, n.name, errdefs.ErrUnavailable)
 		}
 	}
+	if err := n.removeLease(ctx); err != nil {
+		return err
+	}
+	return n.removePods(ctx)
+}
+
+func (n node) removeLease(ctx context.Context) error {
 	if err := n.own.CoordinationV1().Leases(v1.NamespaceNodeLease).Delete(ctx, n.name, metav1.DeleteOptions{}); !isGone(err) {
 		return fmt.Errorf("deleting the Lease of Node %s: %w", n.name, apierr.Classify(err))
 	}
-	return n.removePods(ctx)
+	return nil
 }
 
 // removePods deletes the pods of a host that can no longer stop them.

@@ -250,6 +250,9 @@ func (r *repairer) inspectFreeSlot(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if existing == nil && len(pods) == 0 { // the usual case saves a second list, whose cost can grow with the cluster's pods
+		return r.node.removeLease(ctx)
+	}
 	keep := existing != nil && (r.persistent() || isFromBackup(existing) || store.ProtectingAnnotation(existing) != "")
 	if !keep && !slices.ContainsFunc(pods, func(pod *v1.Pod) bool { return !drain.IsTerminal(pod) }) {
 		return r.node.remove(ctx)
