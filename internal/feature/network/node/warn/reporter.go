@@ -6,6 +6,7 @@ package warn
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
@@ -17,7 +18,12 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
-const maxHostWarnings = 16
+const (
+	maxHostWarnings = 16
+	// overlapPeriod is how long an overlap is not reported again. It can come and go with each pod of the cluster, and its events would
+	// use up the Node's rate limit.
+	overlapPeriod = time.Hour
+)
 
 // Reporter logs each warning and records it on the Node, once for as long as it applies.
 type Reporter struct {
@@ -27,6 +33,9 @@ type Reporter struct {
 
 	// These hold the warnings that have been reported and still apply.
 	problems, hostWarnings, siteWarnings, limits, nameservers Set
+	// overlaps holds the overlaps that the host has reported since overlapsSince.
+	overlaps      Set
+	overlapsSince time.Time
 }
 
 // NewReporter returns a Reporter, and registers its metrics.
@@ -85,7 +94,23 @@ func (r *Reporter) ReportResponse(req *networkpb.ConfigureRequest, resp *network
 		found.Add(reason, "%s", w.GetMessage())
 	}
 	r.siteBlocked.Set(blocked)
-	r.hostWarnings = r.report(r.hostWarnings, found)
+	known := r.recentOverlaps()
+	maps.Copy(known, r.hostWarnings)
+	r.hostWarnings = r.report(known, found)
+	for w := range found {
+		if w.reason == networkpb.ReasonOverlap && len(r.overlaps) < maxHostWarnings {
+			r.overlaps[w] = true
+		}
+	}
+}
+
+// recentOverlaps returns a copy of the overlaps that are not to be reported again yet.
+func (r *Reporter) recentOverlaps() Set {
+	if r.env.Clock.Since(r.overlapsSince) >= overlapPeriod {
+		r.overlaps = Set{}
+		r.overlapsSince = r.env.Clock.Now()
+	}
+	return maps.Clone(r.overlaps)
 }
 
 // ReportLimits reports the namespaces whose Services or NetworkPolicies exceed their limits.
