@@ -103,6 +103,7 @@ func (c *Controller) assembleState(identity *peer.Identity) {
 		PodClient:       objectcache.AllPods,
 		ServicesChanged: c.signal.wake,
 		PodsChanged:     c.signal.notifyPods,
+		NodesChanged:    c.signal.notifyNodes,
 		OthersChanged:   c.signal.notify,
 	}
 	c.pods = &podTracker{env: c.env}

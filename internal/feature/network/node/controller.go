@@ -136,7 +136,7 @@ func (c *Controller) Run(ctx context.Context) {
 func (c *Controller) tick() {
 	c.scope.Refresh()
 	c.dialer.Prune()
-	if c.tables.pods.lags() {
+	if c.tables.pods.lags() || c.signal.nodesChanged.Load() {
 		c.signal.wake()
 	}
 	if c.tunnels.On() && c.pods.changed(c.tables.table.Stale) {
@@ -179,6 +179,8 @@ func (c *Controller) period(err error, networkReady bool) time.Duration {
 	switch {
 	case c.runningPods.offline.Load() != nil && c.tunnels.Connected():
 		return offlinePeriod
+	case errors.Is(err, podcidr.ErrUnregistered) && c.env.Node() == nil: // each attempt inspects the host
+		return retryPeriod
 	case hoststate.IsTransient(err) || c.network.ClaimPending || err == nil && c.tunnels.On() && !c.tunnels.Connected():
 		return pollPeriod / 2
 	case c.tunnels.Metrics.Warned.Load():

@@ -16,6 +16,7 @@ import (
 func (c *Controller) updateFilterOnly(ctx context.Context) error {
 	othersChanged := c.signal.othersChanged.Swap(false)
 	podsChanged := c.signal.podsChanged.Swap(false)
+	c.signal.nodesChanged.Store(false) // the filter does not depend on the Nodes
 	if !othersChanged && !podsChanged {
 		return nil
 	}

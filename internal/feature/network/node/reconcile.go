@@ -56,6 +56,7 @@ func (c *Controller) reconcile(ctx context.Context) error {
 	c.dns.MarkDecided()
 	if !c.network.ClaimPending { // the host has its configuration, or has rejected it
 		c.startup.finish()
+		c.env.Started = true
 	}
 	return err
 }

@@ -16,8 +16,16 @@ import (
 func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 	othersChanged := c.signal.othersChanged.Swap(false)
 	podsChanged := c.signal.podsChanged.Swap(false)
+	now := c.env.Clock.Now()
 	if othersChanged {
-		c.tables.topology, c.tables.interfaces = c.cluster.ReadTopology(c.network), interfaceAddresses()
+		c.tables.interfaces = interfaceAddresses()
+	}
+	if othersChanged || c.tables.mayReadNodes(now) {
+		nodesChanged := c.signal.nodesChanged.Swap(false)
+		othersChanged = othersChanged || nodesChanged
+	}
+	if othersChanged {
+		c.tables.topology, c.tables.topologyAt = c.cluster.ReadTopology(c.network), now
 		c.scope.SetOtherNodes(c.tables.topology.OtherPodCIDRs, c.tables.topology.Nodes)
 	}
 	if othersChanged && c.dialer.Preserver != nil {
@@ -26,7 +34,7 @@ func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 	if c.env.Settings.PodToPod && (othersChanged || podsChanged) {
 		c.tables.pods.current = c.cluster.Pods()
 	}
-	c.tables.pods.advance(c.env.Clock.Now())
+	c.tables.pods.advance(now)
 	previous := c.tables.table
 	c.pods.record(previous.Stale)
 	table := c.tables.rebuildTable(c.network, c.cluster)

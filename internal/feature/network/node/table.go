@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 
@@ -18,6 +19,13 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
+// A change of a Node costs each node process time for all Nodes and Services, and a pool's rollout or joins change many Nodes. The time
+// between two such updates therefore grows by topologyPeriodPerNode, up to maxTopologyPeriod.
+const (
+	topologyPeriodPerNode = 10 * time.Millisecond
+	maxTopologyPeriod     = time.Second
+)
+
 // tableBuilder computes the Service table.
 type tableBuilder struct {
 	*netconfig.Env
@@ -26,9 +34,16 @@ type tableBuilder struct {
 	index *services.Index
 	// table is the latest Service table, and the other fields are the inputs from which it was built.
 	topology   clusterwatch.Topology
+	topologyAt time.Time
 	interfaces []netip.Addr
 	pods       reachablePods
 	table      *services.Table
+}
+
+// mayReadNodes reports whether the rate limit allows an update for changed Nodes.
+func (b *tableBuilder) mayReadNodes(now time.Time) bool {
+	period := min(time.Duration(len(b.topology.Nodes))*topologyPeriodPerNode, maxTopologyPeriod)
+	return period <= minUpdateInterval || now.Sub(b.topologyAt) >= period
 }
 
 // rebuildTable takes the changed Services from cluster, and returns the new table.

@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"net/netip"
 	goruntime "runtime"
+	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -59,5 +61,42 @@ func TestPodOnAnotherNodeCostsTheSameInAnyCluster(t *testing.T) {
 	// The margin covers the deeper B-trees.
 	if small, large := updateAllocations(t, 5), updateAllocations(t, 500); large > small*3/2 {
 		t.Errorf("a new pod takes %d allocations with 5 namespaces, and %d with 500", small, large)
+	}
+}
+
+func TestChangesOfNodesAreBatchedOnlyInALargeCluster(t *testing.T) {
+	for size, batched := range map[int]bool{3: false, 200: true} {
+		synctest.Test(t, func(t *testing.T) {
+			var machines []runtime.Object
+			for i := range size {
+				machines = append(machines, machineAt(fmt.Sprint("worker-", i), fmt.Sprint("172.16.0.", 1+i), "v1.37.0", fmt.Sprintf("10.100.%d.0/24", i)))
+			}
+			n := newFullNode(t, machines...)
+			learns := func(name, address string) bool {
+				if address != "" {
+					n.create(machineAt(name, address, "v1.37.0", "10.101.0.0/24"))
+				}
+				if err := n.update(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+				return slices.ContainsFunc(n.tables.topology.Nodes, func(node *v1.Node) bool { return node.Name == name })
+			}
+			time.Sleep(maxTopologyPeriod)
+			if !learns("first", "172.16.1.1") {
+				t.Errorf("%d Nodes: the first change after a pause was deferred", size)
+			}
+			if got := learns("second", "172.16.1.2"); got == batched {
+				t.Errorf("%d Nodes: the second change was applied at once: %t", size, got)
+			}
+			<-n.signal.changed
+			time.Sleep(maxTopologyPeriod)
+			n.tick()
+			if batched && len(n.signal.changed) == 0 {
+				t.Errorf("%d Nodes: nothing requests the deferred update", size)
+			}
+			if !learns("second", "") {
+				t.Errorf("%d Nodes: the second change was lost", size)
+			}
+		})
 	}
 }

@@ -13,8 +13,13 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 )
 
-// Timeout bounds a request to the API server. It is short, because pod traffic waits for a reconciliation after each reconnection.
-const Timeout = 5 * time.Second
+const (
+	// Timeout bounds a step that needs the API server. It is short, because pod traffic waits for a reconciliation after each reconnection.
+	Timeout = 5 * time.Second
+	// StartTimeout applies instead while no traffic passes yet. A step is several requests in turn, so on a busy API server a short limit
+	// would only add the load of its repetition.
+	StartTimeout = 30 * time.Second
+)
 
 // Credentials holds two API clients: Client has the node's identity, and Account, which may be nil, the process's own credentials.
 // Account is preferred for the requests that the Node authorizer does not allow.
@@ -23,7 +28,14 @@ type Credentials struct{ Client, Account kubernetes.Interface }
 // Try calls use with the process's own credentials, and with the node's identity if those are denied. It returns the client that the
 // error belongs to.
 func (c Credentials) Try(ctx context.Context, use func(context.Context, kubernetes.Interface) error) (kubernetes.Interface, error) {
-	ctx, cancel := context.WithTimeout(ctx, Timeout)
+	return c.TryWithin(ctx, Timeout, use)
+}
+
+// TryWithin is Try with another limit than Timeout.
+func (c Credentials) TryWithin(
+	ctx context.Context, timeout time.Duration, use func(context.Context, kubernetes.Interface) error,
+) (kubernetes.Interface, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	try := func(client kubernetes.Interface) error {
 		return objectcache.ConfirmDenial(ctx, client, use(ctx, client))

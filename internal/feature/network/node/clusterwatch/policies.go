@@ -24,7 +24,7 @@ func (w *Watch) StartPolicies(ctx context.Context) error {
 	if w.policies != nil {
 		return nil
 	}
-	client, err := w.Credentials.Try(ctx, w.checkPolicyWatches)
+	client, err := w.Credentials.TryWithin(ctx, w.APITimeout(), w.checkPolicyWatches)
 	if err != nil {
 		return err
 	}

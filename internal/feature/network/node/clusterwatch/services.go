@@ -28,7 +28,7 @@ import (
 // settings need.
 func (w *Watch) startServices(ctx context.Context) error {
 	var cidrs []netip.Prefix
-	client, err := w.Credentials.Try(ctx, func(ctx context.Context, client kubernetes.Interface) (err error) {
+	client, err := w.Credentials.TryWithin(ctx, w.APITimeout(), func(ctx context.Context, client kubernetes.Interface) (err error) {
 		if err := w.checkLists(ctx, client); err != nil {
 			return err
 		}

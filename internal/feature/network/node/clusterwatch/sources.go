@@ -35,7 +35,7 @@ func (w *Watch) subscribe(ctx context.Context, client kubernetes.Interface) *sha
 			Node:         w.NodeName,
 			WithNodes:    w.Settings.Mode != netconfig.Off && w.Settings.WatchesNodes(),
 			PodsChanged:  w.PodsChanged,
-			NodesChanged: w.OthersChanged,
+			NodesChanged: w.NodesChanged,
 			Clock:        w.Clock,
 			Logger:       w.Logger,
 			Registerer:   w.Registerer,
@@ -66,7 +66,7 @@ func (w *Watch) startNodes(ctx context.Context, client kubernetes.Interface) {
 	}
 	// A node that starts when the API server returns has no traffic until its peers have read its key.
 	nodes := objectcache.NewNodes(objectcache.Retrying(client, client.CoreV1().Nodes(), w.Clock))
-	nodes.Start(ctx, &w.Running, w.OthersChanged)
+	nodes.Start(ctx, &w.Running, w.NodesChanged)
 	w.nodes = nodes
 }
 

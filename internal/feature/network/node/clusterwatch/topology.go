@@ -14,7 +14,6 @@ import (
 	v1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
@@ -83,7 +82,7 @@ func (w *Watch) PublishedCIDRs(ctx context.Context) (cidrs []netip.Prefix, _ err
 			return nil, err
 		}
 	}
-	waiting, cancel := context.WithTimeout(ctx, apiaccess.Timeout)
+	waiting, cancel := context.WithTimeout(ctx, w.APITimeout())
 	defer cancel()
 	if err := w.nodes.AwaitSync(waiting); err != nil {
 		return nil, err

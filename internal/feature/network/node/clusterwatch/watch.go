@@ -31,8 +31,9 @@ type Watch struct {
 	Identity *peer.Identity
 	// PodClient returns the client with which Watch lists and watches all pods.
 	PodClient func(kubernetes.Interface) typedwatch.Client[*v1.PodList]
-	// These callbacks report a change of a Service or an EndpointSlice, of a pod, and of any other object. They must not block.
-	ServicesChanged, PodsChanged, OthersChanged func()
+	// These callbacks report a change of a Service or an EndpointSlice, of a pod, of a Node or the Lease of a pod CIDR, and of any other
+	// object. They must not block.
+	ServicesChanged, PodsChanged, NodesChanged, OthersChanged func()
 
 	// started holds the informers that run. Each of the following fields is nil until it has started.
 	started              objectcache.Group
@@ -79,7 +80,7 @@ func (w *Watch) Start(ctx context.Context, connected bool) error {
 // startPeers tolerates a denial, because Services and the gateway work without the permission to watch Nodes.
 func (w *Watch) startPeers(ctx context.Context) error {
 	var leases cache.SharedIndexInformer
-	client, err := w.Credentials.Try(ctx, func(ctx context.Context, client kubernetes.Interface) (err error) {
+	client, err := w.Credentials.TryWithin(ctx, w.APITimeout(), func(ctx context.Context, client kubernetes.Interface) (err error) {
 		if err := w.checkNodes(ctx, client); err != nil {
 			return err
 		}
@@ -89,7 +90,7 @@ func (w *Watch) startPeers(ctx context.Context) error {
 	switch {
 	case err == nil:
 		w.leases = leases
-		w.start(ctx, w.OthersChanged, leases)
+		w.start(ctx, w.NodesChanged, leases)
 		w.startNodes(ctx, client)
 	case w.peersDenied:
 	case !apiaccess.IsDenied(err):
@@ -109,7 +110,7 @@ func (w *Watch) start(ctx context.Context, changed func(), informers ...cache.Sh
 
 // AwaitSync waits for the caches of all informers that have started.
 func (w *Watch) AwaitSync(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, apiaccess.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, w.APITimeout())
 	defer cancel()
 	if err := w.started.AwaitSync(ctx); err != nil {
 		return err

@@ -78,6 +78,8 @@ type Env struct {
 	Registerer      prometheus.Registerer
 	// Running tracks the goroutines that end with the Controller.
 	Running sync.WaitGroup
+	// Started is set once the host has accepted or rejected a complete configuration. Only the goroutine of Controller.Run may use it.
+	Started bool
 }
 
 // Link describes the connection to the host, for tunnels that survive a reconnection. If Lanes is nil, the tunnels
@@ -87,6 +89,14 @@ type Link struct {
 	// LastSeen returns when the link last received data, and Timeout is how long the tunnels wait from then.
 	LastSeen func() time.Time
 	Timeout  time.Duration
+}
+
+// APITimeout returns the limit for a step of a reconciliation that needs the API server.
+func (e *Env) APITimeout() time.Duration {
+	if e.Started {
+		return apiaccess.Timeout
+	}
+	return apiaccess.StartTimeout
 }
 
 // Domain returns the cluster domain that pods get.

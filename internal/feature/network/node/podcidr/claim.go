@@ -35,6 +35,9 @@ const maxClaims = 2
 // claimPeriod is how often the node verifies that the Leases that reserve its pod CIDRs still exist.
 const claimPeriod = 10 * time.Minute
 
+// ErrUnregistered means that no claim is possible until the Node exists.
+var ErrUnregistered = fmt.Errorf("the Node is not registered yet: %w", errdefs.ErrUnavailable)
+
 // claim holds the pod CIDRs (blocks) that are reserved for a Node. A node claims a block by creating a Lease that is named after it, which
 // only one node can do. The Lease is never renewed. The Node owns it, so deleting the Node frees the block.
 type claim struct {
@@ -62,12 +65,12 @@ func (c *Claimer) PodCIDRs(ctx context.Context, host *networkpb.InspectResponse,
 	}
 	node := c.Node()
 	if node == nil {
-		return nil, fmt.Errorf("the Node is not registered yet: %w", errdefs.ErrUnavailable)
+		return nil, ErrUnregistered
 	}
 	settled := c.claim != nil && c.claim.node == node.UID && !c.claim.inherited && len(host.GetPodCidrs()) > 0
 	if !settled || c.Clock.Since(c.claimedAt) > claimPeriod {
 		var next *claim
-		_, err := c.Credentials.Try(ctx, func(ctx context.Context, client kubernetes.Interface) (err error) {
+		_, err := c.Credentials.TryWithin(ctx, c.APITimeout(), func(ctx context.Context, client kubernetes.Interface) (err error) {
 			if settled {
 				if valid, err := c.claim.verify(ctx, client, node, c.Settings, host); valid || err != nil {
 					next = c.claim

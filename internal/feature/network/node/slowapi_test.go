@@ -1,0 +1,83 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+	coordinationclient "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+)
+
+// slowLatency is how long slowClient takes to list Leases.
+const slowLatency = 2 * apiaccess.Timeout
+
+// slowClient stands in for a busy API server. A reactor cannot, because it gets no context.
+type (
+	slowClient       struct{ kubernetes.Interface }
+	slowCoordination struct {
+		coordinationclient.CoordinationV1Interface
+	}
+	slowLeases struct {
+		coordinationclient.LeaseInterface
+	}
+)
+
+func (c slowClient) CoordinationV1() coordinationclient.CoordinationV1Interface {
+	return slowCoordination{c.Interface.CoordinationV1()}
+}
+
+func (c slowCoordination) Leases(namespace string) coordinationclient.LeaseInterface {
+	return slowLeases{c.CoordinationV1Interface.Leases(namespace)}
+}
+
+func (l slowLeases) List(ctx context.Context, options metav1.ListOptions) (*coordinationv1.LeaseList, error) {
+	if !backoff.Sleep(ctx, clock.RealClock{}, slowLatency) {
+		return nil, ctx.Err()
+	}
+	return l.LeaseInterface.List(ctx, options)
+}
+
+func TestOnlyTheFirstConfigurationWaitsForASlowAPIServer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newReporter(t, netconfig.Settings{Pool: smallPool}, builtInHost(), func(o *netconfig.Env) {
+			o.Credentials.Client = slowClient{cluster()}
+		})
+		r.sync()
+		if len(r.sender.Sent.GetPodCidrs()) != 1 {
+			t.Fatalf("the host got %v, want a pod CIDR at the first attempt", r.sender.Sent)
+		}
+
+		r.report = builtInHost(r.sender.Sent.GetPodCidrs()...)
+		time.Sleep(time.Hour) // the claim is due to be verified
+		begin := time.Now()
+		r.sync()
+		if waited := time.Since(begin); waited != apiaccess.Timeout {
+			t.Errorf("a later reconciliation waited %s, want %s", waited, apiaccess.Timeout)
+		}
+	})
+}
+
+func TestNewNodeRepeatsItsReconciliationOnlyOnceItIsRegistered(t *testing.T) {
+	r := newReporter(t, netconfig.Settings{Pool: smallPool}, builtInHost())
+	r.node = nil
+	err := r.reconcile(t.Context())
+	if got := r.period(err, false); got != retryPeriod {
+		t.Errorf("without the Node, the period after %q is %s, want %s", err, got, retryPeriod)
+	}
+	r.node = node("a", "1")
+	if got := r.period(err, false); got > pollPeriod {
+		t.Errorf("with the Node, the period is %s, want at most %s", got, pollPeriod)
+	}
+}
