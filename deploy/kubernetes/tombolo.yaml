@@ -1264,7 +1264,7 @@ spec:
             httpGet:
               path: /readyz
               port: metrics
-            periodSeconds: 5
+            periodSeconds: 2 # each step of a rollout waits for the next probe
             timeoutSeconds: 5
           resources:
             limits:

@@ -273,7 +273,7 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
             httpGet:
               path: /readyz
               port: metrics
-            periodSeconds: 5
+            periodSeconds: 2 # each step of a rollout waits for the next probe
             timeoutSeconds: 5
           resources:
             {{- $resources := ternary $root.Values.poolDefaults.resources $defaults.resources $pool }}

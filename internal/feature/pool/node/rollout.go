@@ -25,7 +25,7 @@ import (
 const (
 	// reasonBlocked is the reason of the event for a pod that keeps waiting for its Node.
 	reasonBlocked = "PoolRolloutBlocked"
-	rolloutPeriod = time.Second
+	rolloutPeriod = 250 * time.Millisecond
 	// returnTimeout is how long a host gets to contact a new pod. It exceeds the default link timeout, after which a host redials.
 	returnTimeout = 90 * time.Second
 	// revisionVariable holds the pod's label controller-revision-hash. Without it, every new pod counts as part of a rollout.
@@ -164,7 +164,7 @@ func (r *rollout) wait(ctx context.Context) {
 			lastContact = now
 		}
 		silent := now.Sub(lastContact)
-		works := connected && r.reportedReady(ctx) && r.o.NodeServing() == nil
+		works := connected && r.o.NodeServing() == nil && r.reportedReady(ctx) // the API request comes last
 		hostFailed := silent >= returnTimeout && r.hasPassed()
 		if (works || hostFailed) && r.pass(ctx) {
 			return
