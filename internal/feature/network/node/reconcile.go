@@ -5,6 +5,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -16,6 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hoststate"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/ipscope"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/podcidr"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/warn"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
@@ -26,6 +28,9 @@ const maxHostSubnets = 64
 
 // reconcile brings the host's network in line with the settings. After a transient error, the host keeps its previous state.
 func (c *Controller) reconcile(ctx context.Context) error {
+	if c.tunnels.On() { // they can open before the claim has succeeded
+		c.env.Started = true
+	}
 	found := warn.Set{}
 	offReason, err := c.configure(ctx, found)
 	if hoststate.IsTransient(err) {
@@ -116,13 +121,17 @@ func (c *Controller) configure(ctx context.Context, found warn.Set) (offReason s
 // claimPodCIDRs takes the other Nodes' pod CIDRs from the watch that the node needs anyway. A list of its own would load the API server
 // with all Nodes for each join, and might never finish within the claim's deadline.
 func (c *Controller) claimPodCIDRs(ctx context.Context, host *networkpb.InspectResponse, d netconfig.Decision) ([]string, error) {
-	return c.claimer.PodCIDRs(ctx, host, func() ([]netip.Prefix, error) {
+	cidrs, err := c.claimer.PodCIDRs(ctx, host, func() ([]netip.Prefix, error) {
 		c.startup.setListing(true)
 		if _, _, err := c.startWatches(ctx, d, warn.Set{}); err != nil { // configureCluster reports a denial
 			return nil, err
 		}
 		return c.cluster.PublishedCIDRs(ctx)
 	})
+	if hoststate.IsTransient(err) && !errors.Is(err, podcidr.ErrUnregistered) {
+		c.startup.excuseHost()
+	}
+	return cidrs, err
 }
 
 // startWatches starts the informers that the decision needs. It returns why the cluster network is off, or "", and whether the node has the

@@ -9,9 +9,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/containerd/errdefs"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/kubernetes/fake"
 	coordinationclient "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/utils/clock"
 
@@ -20,30 +21,32 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
-// slowLatency is how long slowClient takes to list Leases.
-const slowLatency = 2 * apiaccess.Timeout
-
-// slowClient stands in for a busy API server. A reactor cannot, because it gets no context.
+// slowClient delays the lists of Leases like a busy API server. A reactor cannot, because it gets no context.
 type (
-	slowClient       struct{ kubernetes.Interface }
+	slowClient struct {
+		*fake.Clientset
+		latency time.Duration
+	}
 	slowCoordination struct {
 		coordinationclient.CoordinationV1Interface
+		latency time.Duration
 	}
 	slowLeases struct {
 		coordinationclient.LeaseInterface
+		latency time.Duration
 	}
 )
 
 func (c slowClient) CoordinationV1() coordinationclient.CoordinationV1Interface {
-	return slowCoordination{c.Interface.CoordinationV1()}
+	return slowCoordination{c.Clientset.CoordinationV1(), c.latency}
 }
 
 func (c slowCoordination) Leases(namespace string) coordinationclient.LeaseInterface {
-	return slowLeases{c.CoordinationV1Interface.Leases(namespace)}
+	return slowLeases{c.CoordinationV1Interface.Leases(namespace), c.latency}
 }
 
 func (l slowLeases) List(ctx context.Context, options metav1.ListOptions) (*coordinationv1.LeaseList, error) {
-	if !backoff.Sleep(ctx, clock.RealClock{}, slowLatency) {
+	if !backoff.Sleep(ctx, clock.RealClock{}, l.latency) {
 		return nil, ctx.Err()
 	}
 	return l.LeaseInterface.List(ctx, options)
@@ -52,7 +55,7 @@ func (l slowLeases) List(ctx context.Context, options metav1.ListOptions) (*coor
 func TestOnlyTheFirstConfigurationWaitsForASlowAPIServer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newReporter(t, netconfig.Settings{Pool: smallPool}, builtInHost(), func(o *netconfig.Env) {
-			o.Credentials.Client = slowClient{cluster()}
+			o.Credentials.Client = slowClient{cluster(), 2 * apiaccess.Timeout}
 		})
 		r.sync()
 		if len(r.sender.Sent.GetPodCidrs()) != 1 {
@@ -65,6 +68,22 @@ func TestOnlyTheFirstConfigurationWaitsForASlowAPIServer(t *testing.T) {
 		r.sync()
 		if waited := time.Since(begin); waited != apiaccess.Timeout {
 			t.Errorf("a later reconciliation waited %s, want %s", waited, apiaccess.Timeout)
+		}
+	})
+}
+
+func TestStalledClaimDoesNotCountAgainstTheHost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newReporter(t, netconfig.Settings{Pool: smallPool}, builtInHost(), func(o *netconfig.Env) {
+			o.Credentials.Client = slowClient{cluster(), time.Hour}
+		})
+		for range 3 {
+			if r.startup.err() == nil {
+				t.Fatal("the process is ready without a pod CIDR")
+			}
+			if err := r.reconcile(t.Context()); !errdefs.IsDeadlineExceeded(err) {
+				t.Fatalf("got %v, want a timeout", err)
+			}
 		}
 	})
 }

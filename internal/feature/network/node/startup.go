@@ -12,7 +12,7 @@ import (
 )
 
 // hostStartTimeout is how long a host may keep the pod of a new node process from becoming ready. A rollout waits for that pod, and no
-// single host may stop a rollout.
+// single host may stop a rollout. It exceeds apiaccess.StartTimeout, so that one wait for the API server cannot use it up.
 const hostStartTimeout = 30 * time.Second
 
 // startup tells whether the process has begun to pass its pods' traffic. That is final, so no later outage makes the process's pod unready.
@@ -32,6 +32,13 @@ func (s *startup) setListing(listing bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.listing = listing
+}
+
+// excuseHost restarts the host's time after a wait for the API server.
+func (s *startup) excuseHost() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.deadline = time.Time{}
 }
 
 func (s *startup) finish() {

@@ -18,7 +18,7 @@ const (
 	Timeout = 5 * time.Second
 	// StartTimeout applies instead while no traffic passes yet. A step is several requests in turn, so on a busy API server a short limit
 	// would only add the load of its repetition.
-	StartTimeout = 30 * time.Second
+	StartTimeout = 25 * time.Second
 )
 
 // Credentials holds two API clients: Client has the node's identity, and Account, which may be nil, the process's own credentials.

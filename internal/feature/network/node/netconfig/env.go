@@ -78,7 +78,7 @@ type Env struct {
 	Registerer      prometheus.Registerer
 	// Running tracks the goroutines that end with the Controller.
 	Running sync.WaitGroup
-	// Started is set once the host has accepted or rejected a complete configuration. Only the goroutine of Controller.Run may use it.
+	// Started is set once traffic may pass, or the host has rejected its configuration. Only the goroutine of Controller.Run may use it.
 	Started bool
 }
 
