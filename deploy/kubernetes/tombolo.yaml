@@ -1266,6 +1266,7 @@ spec:
               port: metrics
             periodSeconds: 2 # each step of a rollout waits for the next probe
             timeoutSeconds: 5
+            failureThreshold: 8
           resources:
             limits:
               memory: 512Mi

@@ -275,6 +275,7 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
               port: metrics
             periodSeconds: 2 # each step of a rollout waits for the next probe
             timeoutSeconds: 5
+            failureThreshold: 8
           resources:
             {{- $resources := ternary $root.Values.poolDefaults.resources $defaults.resources $pool }}
             {{- include "tombolo.resources" (dict "role" "node" "resources" (dig "resources" $resources .)) | nindent 12 }}
