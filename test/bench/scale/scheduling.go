@@ -22,6 +22,7 @@ func batchWakeups() error {
 		return fmt.Errorf("setting the timer slack, which needs CGO_ENABLED=0: %w", errno)
 	}
 	var priority int32
+	//nolint:gosec // the kernel takes the priority by pointer, and only this call reaches all threads
 	if _, _, errno := syscall.AllThreadsSyscall(unix.SYS_SCHED_SETSCHEDULER, 0, unix.SCHED_BATCH, uintptr(unsafe.Pointer(&priority))); errno != 0 {
 		return fmt.Errorf("selecting SCHED_BATCH: %w", errno)
 	}
