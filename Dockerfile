@@ -4,7 +4,7 @@
 #     --build-arg DATE=$(TZ=UTC0 git log -1 --date=format-local:%Y-%m-%dT%H:%M:%SZ --format=%cd) --build-arg SOURCE_DATE_EPOCH=$(git log -1 --format=%ct) .
 ARG GO=docker.io/library/golang:1.27
 FROM --platform=$BUILDPLATFORM ${GO} AS build
-ARG TARGETARCH VERSION=0.11.0 COMMIT DATE
+ARG TARGETARCH VERSION=0.12.0 COMMIT DATE
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN --mount=type=cache,target=/go/pkg/mod go mod download
@@ -22,7 +22,7 @@ RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache
 COPY --chmod=644 LICENSE THIRD_PARTY_LICENSES /out/
 
 FROM scratch
-ARG VERSION=0.11.0
+ARG VERSION=0.12.0
 LABEL org.opencontainers.image.title="tombolo" \
       org.opencontainers.image.description="Registers machines that run only containerd as Kubernetes nodes" \
       org.opencontainers.image.source="https://github.com/tombolo-dev/tombolo" \

@@ -2,8 +2,8 @@ apiVersion: v2
 name: tombolo
 description: Registers machines that run only containerd as Kubernetes nodes
 type: application
-version: 0.11.0
-appVersion: 0.11.0
+version: 0.12.0
+appVersion: 0.12.0
 kubeVersion: ">=1.33.0-0"
 home: https://github.com/tombolo-dev/tombolo
 sources: [https://github.com/tombolo-dev/tombolo]

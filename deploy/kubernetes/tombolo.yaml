@@ -10,8 +10,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
   annotations:
     argocd.argoproj.io/sync-wave: "-1" # the API server rejects a pod whose class does not exist yet
 value: 1000000000 # the highest that an ordinary workload can have
@@ -28,8 +28,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 spec:
   podSelector:
     matchLabels:
@@ -48,8 +48,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 spec:
   podSelector:
     matchLabels:
@@ -76,8 +76,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 spec:
   podSelector:
     matchLabels:
@@ -113,8 +113,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 automountServiceAccountToken: false
 ---
 # Source: tombolo/templates/failover.yaml
@@ -127,8 +127,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 automountServiceAccountToken: false
 ---
 # Source: tombolo/templates/gateway.yaml
@@ -141,8 +141,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 automountServiceAccountToken: false
 ---
 # Source: tombolo/templates/serviceaccount.yaml
@@ -155,8 +155,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
     tombolo.dev/node: edge-1
 automountServiceAccountToken: false
 ---
@@ -171,8 +171,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 type: Opaque
 ---
 # Source: tombolo/templates/host-upgrades.yaml
@@ -186,8 +186,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
   annotations:
     tombolo.dev/host-upgrade-soak-time: 5m
     tombolo.dev/max-parallel-host-upgrades: "1"
@@ -203,8 +203,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 rules:
   - apiGroups: [certificates.k8s.io]
     resources: [certificatesigningrequests]
@@ -227,8 +227,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 rules:
   - apiGroups: [""]
     resources: [nodes]
@@ -248,8 +248,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 rules:
   - apiGroups: [""]
     resources: [nodes]
@@ -269,8 +269,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 rules:
   - apiGroups: [crd.projectcalico.org, projectcalico.org]
     resources: [felixconfigurations]
@@ -287,8 +287,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 rules:
   - apiGroups: [apps]
     resources: [daemonsets]
@@ -307,8 +307,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 rules:
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
@@ -348,8 +348,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
     tombolo.dev/node: edge-1
 rules:
   - apiGroups: [""]
@@ -370,8 +370,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -390,8 +390,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -410,8 +410,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -430,8 +430,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -448,8 +448,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -466,8 +466,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -486,8 +486,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
     tombolo.dev/node: edge-1
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -509,8 +509,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 rules:
   - apiGroups: [""]
     resources: [pods]
@@ -527,8 +527,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 rules:
   - apiGroups: [""]
     resources: [pods]
@@ -544,8 +544,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -562,8 +562,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 rules:
   - apiGroups: [""]
     resources: [pods]
@@ -587,8 +587,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -605,8 +605,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 rules:
   - apiGroups: [""]
     resources: [serviceaccounts/token]
@@ -628,8 +628,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -651,8 +651,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -669,8 +669,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 rules:
   - apiGroups: [""]
     resources: [secrets]
@@ -687,8 +687,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -708,8 +708,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -729,8 +729,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -750,8 +750,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -771,8 +771,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -792,8 +792,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -813,8 +813,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -834,8 +834,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -855,8 +855,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -877,8 +877,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -899,8 +899,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 spec:
   updateStrategy:
     type: RollingUpdate
@@ -918,8 +918,8 @@ spec:
         app.kubernetes.io/instance: tombolo
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: tombolo-gateway
-        app.kubernetes.io/version: 0.11.0
-        helm.sh/chart: tombolo-0.11.0
+        app.kubernetes.io/version: 0.12.0
+        helm.sh/chart: tombolo-0.12.0
     spec:
       serviceAccountName: "tombolo--gateway"
       automountServiceAccountToken: false # the projected volume "account" provides the token
@@ -957,7 +957,7 @@ spec:
           type: "spc_t"
       containers:
         - name: gateway
-          image: "registry.invalid/tombolo:0.11.0"
+          image: "registry.invalid/tombolo:0.12.0"
           imagePullPolicy: IfNotPresent
           args:
             - gateway
@@ -1031,8 +1031,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 spec:
   replicas: 1
   strategy:
@@ -1048,8 +1048,8 @@ spec:
         app.kubernetes.io/instance: tombolo
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: tombolo-approver
-        app.kubernetes.io/version: 0.11.0
-        helm.sh/chart: tombolo-0.11.0
+        app.kubernetes.io/version: 0.12.0
+        helm.sh/chart: tombolo-0.12.0
     spec:
       serviceAccountName: "tombolo--approver"
       automountServiceAccountToken: false # the projected volume "account" provides the token
@@ -1087,7 +1087,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: approver
-          image: "registry.invalid/tombolo:0.11.0"
+          image: "registry.invalid/tombolo:0.12.0"
           imagePullPolicy: IfNotPresent
           args:
             - approver
@@ -1140,8 +1140,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
     tombolo.dev/node: edge-1
 spec:
   # Only one process may run per node, so the old pod stops before the new one starts. Pods on the host keep running.
@@ -1160,8 +1160,8 @@ spec:
         app.kubernetes.io/instance: tombolo
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: tombolo
-        app.kubernetes.io/version: 0.11.0
-        helm.sh/chart: tombolo-0.11.0
+        app.kubernetes.io/version: 0.12.0
+        helm.sh/chart: tombolo-0.12.0
         tombolo.dev/node: edge-1
       annotations:
         kubectl.kubernetes.io/default-container: node
@@ -1203,7 +1203,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: node
-          image: "registry.invalid/tombolo:0.11.0"
+          image: "registry.invalid/tombolo:0.12.0"
           imagePullPolicy: IfNotPresent
           args:
             - node
@@ -1324,8 +1324,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 spec:
   replicas: 2 # one of them outlives any single machine
   strategy:
@@ -1344,8 +1344,8 @@ spec:
         app.kubernetes.io/instance: tombolo
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: tombolo-failover
-        app.kubernetes.io/version: 0.11.0
-        helm.sh/chart: tombolo-0.11.0
+        app.kubernetes.io/version: 0.12.0
+        helm.sh/chart: tombolo-0.12.0
     spec:
       serviceAccountName: "tombolo--failover"
       automountServiceAccountToken: false # the projected volume "account" provides the token
@@ -1399,7 +1399,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: failover
-          image: "registry.invalid/tombolo:0.11.0"
+          image: "registry.invalid/tombolo:0.12.0"
           imagePullPolicy: IfNotPresent
           args:
             - failover
@@ -1468,8 +1468,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
   annotations:
     tombolo.dev/host-upgrade-soak-time: 5m
     tombolo.dev/max-parallel-host-upgrades: "1"
@@ -1485,8 +1485,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1531,8 +1531,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1561,8 +1561,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 spec:
   policyName: "tombolo-tombolo-nodes"
   validationActions: [Deny]
@@ -1576,8 +1576,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: tombolo-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: tombolo-0.12.0
 spec:
   policyName: "tombolo-tombolo-failover"
   validationActions: [Deny]

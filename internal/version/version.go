@@ -19,7 +19,7 @@ var file string
 func Number() string { return strings.TrimSpace(file) }
 
 // OldestHost is the oldest release of a host on which a node runs pods: the one before Number.
-const OldestHost = "0.10"
+const OldestHost = "0.11"
 
 // SupportsHost reports whether a host's release is OldestHost or later.
 func SupportsHost(release string) bool {

@@ -38,7 +38,7 @@ var documentedNames = map[string][]string{
 }
 
 // intendedBreaks has the lines of apidiff for which CHANGELOG.md has an upgrade step.
-var intendedBreaks = []string{"- ./provider/check.Options.Patience: removed"}
+var intendedBreaks []string
 
 func TestGoAPI(t *testing.T) {
 	old, exported := releasedTree(t), filepath.Join(t.TempDir(), "released.api")

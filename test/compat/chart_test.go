@@ -22,7 +22,7 @@ import (
 const chartDir = "charts/tombolo"
 
 // removedEnumValues has, by chart value, a released enum value that the chart rejects on purpose. CHANGELOG.md has each upgrade step.
-var removedEnumValues = map[string]string{".profile": `""`}
+var removedEnumValues = map[string]string{}
 
 // schema is the part of a JSON schema that determines which keys and enum values exist.
 type schema struct {

@@ -107,6 +107,7 @@ allow:
   privileged: true
   hostNamespaces: [network, pid, ipc]
   hostPaths: [{path: /srv/data, readOnly: true}]
+  nfsServers: [192.0.2.10]
   hostPorts: [443, 8000-8100]
   capabilities: [NET_ADMIN]
   devices: [/dev/fuse]

@@ -21,6 +21,7 @@ func All() []Release {
 		{"0.8", "8b41b45de6a85908e968fb25a7a6ef59702a08e2"},  // adds parked slots and the test sandbox
 		{"0.9", "e5ce7f55c23c11e0336aedbbba481b1142b28399"},  // adds the self-shutdown timer, and the protection and installation records
 		{"0.10", "f984b300842cea5a38c446e2d1eadff26bdff3b1"}, // adds CA rotation, pull before stop and resumable downloads
+		{"0.11", "79ca3feb73788dff7bf94857d1a398b598406e39"}, // adds replacements, pending joins, the shared watch and machines' protection
 	}
 }
 
