@@ -122,11 +122,7 @@ func (n *negotiation) ask(ctx context.Context, host hostpb.HostServiceClient) (*
 		n.report(version, skewErr)
 		return done, nil
 	}
-	outdated, err := isOutdated(ctx, host, hello)
-	if err != nil {
-		return nil, err
-	}
-	if outdated {
+	if isOutdated(hello) {
 		done.outdated = &OutdatedError{Version: version}
 		n.report(version, done.outdated)
 		return done, nil

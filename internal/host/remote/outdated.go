@@ -51,20 +51,9 @@ func (e *OutdatedError) Error() string {
 }
 
 // isOutdated reports whether a host's release is older than version.OldestHost. The host's version cannot decide that, because a build
-// may have any.
-func isOutdated(ctx context.Context, host hostpb.HostServiceClient, hello *hostpb.HelloResponse) (bool, error) {
-	if hello.GetRelease() != "" {
-		return !version.SupportsHost(hello.GetRelease()), nil
-	}
-	// Release 0.10 does not name itself, but is the first to set these two fields. The first saves the call on a TCP socket.
-	if hello.GetCongestionControl() != "" {
-		return false, nil
-	}
-	facts, err := host.Facts(ctx, &hostpb.FactsRequest{})
-	if err != nil {
-		return false, status.Errorf(codes.Unavailable, "finding the host's release: %s", status.Convert(err).Message())
-	}
-	return facts.Ipv6Loopback == nil, nil
+// may have any. A host before release 0.11 names no release.
+func isOutdated(hello *hostpb.HelloResponse) bool {
+	return !version.SupportsHost(hello.GetRelease())
 }
 
 // admitOutdated returns the error of a call to an outdated host, or nil if the call may be made. The error is Unavailable, so the engine

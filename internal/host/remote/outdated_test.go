@@ -30,8 +30,7 @@ import (
 // releasedHost is the host of some release whose offline engine has the pods: it answers only callers without an identity.
 type releasedHost struct {
 	hostpb.UnimplementedHostServiceServer
-	release, congestionControl string
-	ipv6Loopback               *bool
+	release string
 	// rejection replaces the offline engine's reason.
 	rejection string
 	// rejected counts the node's requests for the facts.
@@ -42,7 +41,7 @@ func (h *releasedHost) Hello(context.Context, *hostpb.HelloRequest) (*hostpb.Hel
 	return &hostpb.HelloResponse{
 		Version:           "custom",
 		Release:           h.release,
-		CongestionControl: h.congestionControl,
+		CongestionControl: "bbr",
 		OldestProtocol:    1,
 		NewestProtocol:    1,
 	}, nil
@@ -53,7 +52,7 @@ func (h *releasedHost) Facts(ctx context.Context, _ *hostpb.FactsRequest) (*host
 		h.rejected.Add(1)
 		return nil, status.Error(codes.Unavailable, cmp.Or(h.rejection, "the host has run the pods offline, and accepts the node later"))
 	}
-	return &hostpb.FactsResponse{MachineId: "m", Ipv6Loopback: h.ipv6Loopback}, nil
+	return &hostpb.FactsResponse{MachineId: "m", Ipv6Loopback: new(true)}, nil
 }
 
 func (h *replaceableHost) serveReleased(t *testing.T, released *releasedHost) (stop func()) {
@@ -71,12 +70,11 @@ func TestOnlyAHostBeforeTheLastReleaseIsOutdated(t *testing.T) {
 		host     *releasedHost
 		outdated bool
 	}{
-		"this release":              {&releasedHost{release: version.Number()}, false},
-		"a later release":           {&releasedHost{release: "99.0.0"}, false},
-		"0.10":                      {&releasedHost{congestionControl: "bbr"}, false},
-		"0.10 without a TCP socket": {&releasedHost{ipv6Loopback: new(false)}, false},
-		"0.9":                       {&releasedHost{}, true},
-		"an earlier named release":  {&releasedHost{release: "0.9.0", congestionControl: "bbr"}, true},
+		"this release":             {&releasedHost{release: version.Number()}, false},
+		"a later release":          {&releasedHost{release: "99.0.0"}, false},
+		"the last release":         {&releasedHost{release: version.OldestHost + ".0"}, false},
+		"an earlier named release": {&releasedHost{release: "0.9.0"}, true},
+		"a release without a name": {&releasedHost{}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := &replaceableHost{}
