@@ -384,7 +384,7 @@ type InspectResponse struct {
 	AcceptsInbound bool `protobuf:"varint,11,opt,name=accepts_inbound,json=acceptsInbound,proto3" json:"accepts_inbound,omitempty"`
 	// Whether the host accepts flows to its own address in the pod CIDR, which pods on the host network then have.
 	AcceptsHostInbound bool `protobuf:"varint,12,opt,name=accepts_host_inbound,json=acceptsHostInbound,proto3" json:"accepts_host_inbound,omitempty"`
-	// Always true. Only a node of release 0.10 reads it, and otherwise warns that the host ignores Cluster.ports and NodePorts.
+	// Unused, and kept so that its number is not reused.
 	CapturesPorts bool `protobuf:"varint,13,opt,name=captures_ports,json=capturesPorts,proto3" json:"captures_ports,omitempty"`
 	// The host's address in the LAN on which its owner allows direct traffic. If it is empty, the host ignores Cluster.site_peers.
 	SiteAddress string `protobuf:"bytes,14,opt,name=site_address,json=siteAddress,proto3" json:"site_address,omitempty"`
@@ -392,9 +392,9 @@ type InspectResponse struct {
 	SiteProblem string `protobuf:"bytes,15,opt,name=site_problem,json=siteProblem,proto3" json:"site_problem,omitempty"`
 	// A random number that identifies the host process, whose tunnels end with it. It is zero if the host does not serve ResumableTunnel.
 	TunnelInstance uint64 `protobuf:"fixed64,16,opt,name=tunnel_instance,json=tunnelInstance,proto3" json:"tunnel_instance,omitempty"`
-	// Whether the routes of Cluster.host_routes include IPv6. It equals ipv6, and only a node of release 0.10 reads it.
+	// Unused, and kept so that its number is not reused.
 	Ipv6HostRoutes bool `protobuf:"varint,17,opt,name=ipv6_host_routes,json=ipv6HostRoutes,proto3" json:"ipv6_host_routes,omitempty"`
-	// Whether a meta plugin, such as Multus, calls the built-in pod network. It is absent before release 0.11.
+	// Whether a meta plugin, such as Multus, calls the built-in pod network.
 	MetaPlugin    *bool `protobuf:"varint,18,opt,name=meta_plugin,json=metaPlugin,proto3,oneof" json:"meta_plugin,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1559,7 +1559,7 @@ type ConfigureResponse struct {
 	// Identifies the host's state for Update. It is zero without a cluster.
 	Version uint64 `protobuf:"fixed64,5,opt,name=version,proto3" json:"version,omitempty"`
 	// Whether store_lists covers Cluster.pod_cidrs, and a change of them costs the host the same however many there are. It is set with
-	// version, except by a host of release 0.10.
+	// version, and only a node of release 0.11 reads it.
 	StoresPodCidrs bool `protobuf:"varint,6,opt,name=stores_pod_cidrs,json=storesPodCidrs,proto3" json:"stores_pod_cidrs,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache

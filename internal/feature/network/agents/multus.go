@@ -4,7 +4,6 @@
 package agents
 
 import (
-	"slices"
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
@@ -39,9 +38,9 @@ func requests(pod *v1.Pod, annotation string) bool {
 }
 
 // MultusHandler returns the admission check that keeps a new pod Pending while the built-in pod network would ignore the networks that it
-// requests. builtIn is as for Handler. metaPlugin reports whether containerd calls Multus, which a host before release 0.11 does not know.
-func MultusHandler(builtIn, metaPlugin func() (yes, known bool)) admission.Handler {
-	return func(pod *v1.Pod, facts admission.Facts) *admission.Rejection {
+// requests. builtIn is as for Handler. metaPlugin reports whether containerd calls Multus.
+func MultusHandler(builtIn func() (yes, known bool), metaPlugin func() bool) admission.Handler {
+	return func(pod *v1.Pod, _ admission.Facts) *admission.Rejection {
 		annotation := annotationNetworks
 		if !requests(pod, annotation) {
 			annotation = annotationDefaultNetwork
@@ -53,19 +52,11 @@ func MultusHandler(builtIn, metaPlugin func() (yes, known bool)) admission.Handl
 		if !known {
 			return &admission.Rejection{Reason: ReasonNetworksMissing, Undecided: true}
 		}
-		hasMultus, known := metaPlugin()
-		if !known {
-			hasMultus = slices.ContainsFunc(facts.ActivePods, runsMultus)
-		}
-		if !isBuiltIn || hasMultus {
+		if !isBuiltIn || metaPlugin() {
 			return nil
 		}
 		return &admission.Rejection{Reason: ReasonNetworksMissing, Waits: true, Message: "the annotation " + annotation +
 			" requests networks from Multus, which does not run on this host: set the annotation " + AnnotationRun +
 			"=true on the pod template of Multus, or keep this pod off Tombolo's Nodes"}
 	}
-}
-
-func runsMultus(pod *v1.Pod) bool {
-	return strings.HasPrefix(Name(&pod.ObjectMeta, &pod.Spec), "multus")
 }

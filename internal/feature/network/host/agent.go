@@ -194,7 +194,7 @@ func (*service) CallLimits() calllimit.Limits {
 func (s *service) Inspect(ctx context.Context, _ *networkpb.InspectRequest) (*networkpb.InspectResponse, error) {
 	resp, err := s.agent.inspect(ctx, s.policy)
 	if err == nil {
-		resp.AcceptsInbound, resp.AcceptsHostInbound, resp.CapturesPorts = s.policy.Inbound, s.policy.Inbound && s.policy.HostInbound, true
+		resp.AcceptsInbound, resp.AcceptsHostInbound = s.policy.Inbound, s.policy.Inbound && s.policy.HostInbound
 		resp.TunnelInstance = s.agent.instance
 	}
 	return resp, errgrpc.ToGRPC(err)

@@ -143,7 +143,7 @@ func (a *Agent) inspect(ctx context.Context, policy Policy) (*networkpb.InspectR
 	}
 	resp := &networkpb.InspectResponse{
 		PodNetwork: s.kind, InstallProblem: s.installProblem, CaptureProblem: s.captureProblem, Subnets: networkpb.Strings(subnets),
-		Ipv6: router.SupportsIPv6(), Ipv6HostRoutes: router.SupportsIPv6(), MissingPlugins: s.network.Missing, BinDirs: s.runtime.BinDirs,
+		Ipv6: router.SupportsIPv6(), MissingPlugins: s.network.Missing, BinDirs: s.runtime.BinDirs,
 		MetaPlugin: new(s.network.Delegates),
 	}
 	resp.SiteAddress, resp.SiteProblem = a.siteAddress(s, policy)

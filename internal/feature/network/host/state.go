@@ -113,7 +113,8 @@ func (a *Agent) confirm(resp *networkpb.ConfigureResponse, err error) (*networkp
 	if err != nil || a.plane == nil {
 		a.state.version, a.state.lists.counted = 0, false
 	} else {
-		resp.Version, resp.StoresPodCidrs = a.state.version, true
+		resp.Version = a.state.version
+		resp.StoresPodCidrs = true // a node of release 0.11 otherwise sends all pod prefixes with the checkpoint
 	}
 	return resp, err
 }

@@ -50,7 +50,7 @@ func Component(s netconfig.Settings, snapshots bool) component.Component {
 		e.DiscoverDNS, e.DiscoverHostDNS, e.AwaitNetwork, e.CheckPodIP = c.dns.ClusterDNS, c.dns.HostDNS, c.AwaitNetwork, c.scope.CheckPodIP
 		e.Machine = engine.WithHostIPs(env.Monitor, c.scope.HostIPs)
 		e.Unreachable = c.status.Unreachable
-		e.Admit = admission.Handlers{agents.Handler(c.status.builtIn.get), agents.MultusHandler(c.status.builtIn.get, c.status.metaPlugin.get)}
+		e.Admit = admission.Handlers{agents.Handler(c.status.builtIn.get), agents.MultusHandler(c.status.builtIn.get, c.status.metaPlugin.Load)}
 		env.Network = component.Network{Snapshot: c.snapshots.Snapshot, ReplacesHostIPs: c.scope.ReplacesHostIPs, Policy: s.NetworkPolicy}
 		env.Network.Report = c.status.report.Load
 		env.Network.Starting = c.startup.err

@@ -14,8 +14,6 @@ const (
 	// far more than an address in it, so after captureBurst calls, one per capturePeriod carries all such changes.
 	capturePeriod = time.Second
 	captureBurst  = 20
-	// capturePeriodPerPrefix prolongs that period for a host of release 0.10, which rewrites all prefixes for a change.
-	capturePeriodPerPrefix = 100 * time.Microsecond
 )
 
 // reachablePods holds two versions of the cluster's pods for --pod-to-pod: the current one, and the possibly older one
@@ -36,16 +34,13 @@ func (r *reachablePods) advance(now time.Time) {
 	}
 }
 
-// charge counts a change of the host's prefixes against the rate limit. rewritten is the number of prefixes that the host rewrites for it.
-func (r *reachablePods) charge(now time.Time, rewritten int) {
+// charge counts a change of the host's prefixes against the rate limit.
+func (r *reachablePods) charge(now time.Time) {
 	if oldest := now.Add(-captureBurst * capturePeriod); r.notBefore.Before(oldest) {
 		r.notBefore = oldest
 	}
 	r.notBefore = r.notBefore.Add(capturePeriod)
 	if latest := now.Add(capturePeriod); r.notBefore.After(latest) { // changes of Nodes do not wait, and must not run up a debt
 		r.notBefore = latest
-	}
-	if rested := now.Add(time.Duration(rewritten) * capturePeriodPerPrefix); rewritten > 0 && r.notBefore.Before(rested) {
-		r.notBefore = rested
 	}
 }

@@ -12,13 +12,12 @@ import (
 
 func TestReachablePodsSpaceOnlySustainedChanges(t *testing.T) {
 	for name, tc := range map[string]struct {
-		interval        time.Duration
-		rewritten, want int
+		interval time.Duration
+		want     int
 	}{
-		"a quiet cluster":        {interval: capturePeriod, want: 100},
-		"a short burst":          {interval: time.Millisecond, want: captureBurst + 1},
-		"sustained changes":      {interval: capturePeriod / 10, want: captureBurst + 10},
-		"a host of release 0.10": {interval: capturePeriod / 10, rewritten: 20000, want: 5},
+		"a quiet cluster":   {interval: capturePeriod, want: 100},
+		"a short burst":     {interval: time.Millisecond, want: captureBurst + 1},
+		"sustained changes": {interval: capturePeriod / 10, want: captureBurst + 10},
 	} {
 		var pods reachablePods
 		updates, now := 0, time.Unix(0, 0)
@@ -26,7 +25,7 @@ func TestReachablePodsSpaceOnlySustainedChanges(t *testing.T) {
 			now = now.Add(tc.interval)
 			pods.current = podindex.New()
 			if pods.advance(now); !pods.lags() {
-				pods.charge(now, tc.rewritten)
+				pods.charge(now)
 				updates++
 			}
 		}

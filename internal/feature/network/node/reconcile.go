@@ -79,7 +79,7 @@ func (c *Controller) configure(ctx context.Context, found warn.Set) (offReason s
 	}
 	c.runningPods.offline.Store(nil)
 	decision := c.env.Settings.Decide(host)
-	c.status.metaPlugin.Store(host.MetaPlugin)
+	c.status.metaPlugin.Store(host.GetMetaPlugin())
 	c.status.builtIn.Store(new(decision.BuiltIn))
 	c.policies.SetEnforced(decision.NetworkPolicy)
 	c.network.SiteNetwork = c.env.Settings.SiteNetworkOf(host)

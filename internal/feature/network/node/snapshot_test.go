@@ -22,10 +22,11 @@ import (
 type checkpoints struct {
 	*versionedHost
 	changes int
+	peer    string
 }
 
 func newCheckpoints(t *testing.T) *checkpoints {
-	c := &checkpoints{versionedHost: newVersionedHost(t)}
+	c := &checkpoints{versionedHost: newVersionedHost(t), peer: "10.251.3.0/24"}
 	c.tunnels.Close()
 	c.env.SnapshotChanged = func() { c.changes++ }
 	return c
@@ -35,7 +36,7 @@ func newCheckpoints(t *testing.T) *checkpoints {
 func (c *checkpoints) take(pod int, filter *networkpb.Filter) {
 	pods := podindex.New()
 	pods.Add(podindex.NewPod(&v1.Pod{Spec: v1.PodSpec{NodeName: "worker"}}, netip.AddrFrom4([4]byte{198, 51, 100, byte(pod)})))
-	table := c.tables.index.Update(services.Input{Node: "a", CapturedPods: pods, Peers: prefixes("10.251.3.0/24")}, nil)
+	table := c.tables.index.Update(services.Input{Node: "a", CapturedPods: pods, Peers: prefixes(c.peer)}, nil)
 	cluster := proto.CloneOf(table.Cluster)
 	cluster.NodeAddresses = []string{fmt.Sprint("192.0.2.", pod)} // must cause no update
 	if _, err := c.sender.Send(c.t.Context(), &networkpb.ConfigureRequest{Cluster: cluster, Filter: filter}, table); err != nil {
@@ -56,30 +57,27 @@ func (c *checkpoints) want(changes int, prefixes string) {
 	}
 }
 
-func TestCheckpointOfRelease010GetsPodPrefixesHourlyAndPoliciesAtOnce(t *testing.T) {
+func TestCheckpointGetsPeerPrefixesHourlyAndPoliciesAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCheckpoints(t)
 		for minute := range 62 {
+			c.peer = fmt.Sprintf("10.250.%d.0/24", minute)
 			c.take(minute, nil)
 			time.Sleep(time.Minute)
 		}
-		c.want(2, "[10.251.3.0/24 198.51.100.60/32]")
+		c.want(2, "[10.250.60.0/24]")
 		c.take(61, &networkpb.Filter{OpenEgress: []string{"10.251.2.5"}})
-		c.want(3, "[10.251.3.0/24 198.51.100.61/32]")
+		c.want(3, "[10.250.61.0/24]")
 	})
 }
 
 func TestCheckpointOmitsThePodsThatTheHostStores(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCheckpoints(t)
-		c.storesPodCIDRs = true
 		for minute := range 130 {
 			c.take(minute, nil)
 			time.Sleep(time.Minute)
 		}
 		c.want(1, "[10.251.3.0/24]")
-		c.storesPodCIDRs = false // the host has been rolled back
-		c.take(7, nil)
-		c.want(2, "[10.251.3.0/24 198.51.100.7/32]")
 	})
 }

@@ -39,7 +39,7 @@ func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 	c.pods.record(previous.Stale)
 	table := c.tables.rebuildTable(c.network, c.cluster)
 	if len(table.Added.GetPodCidrs())+len(table.Removed.GetPodCidrs()) > 0 {
-		c.tables.pods.charge(c.env.Clock.Now(), c.sender.RewrittenPrefixes())
+		c.tables.pods.charge(c.env.Clock.Now())
 	}
 	if othersChanged || podsChanged || !c.policies.Enforced || !sameDNS(previous, table) {
 		c.policies.Rebuild(table, c.network.OwnCIDRs)

@@ -35,8 +35,8 @@ type networkStatus struct {
 
 	// builtIn is whether the host has the built-in pod network or is about to get it, and enabled whether the cluster network is on.
 	builtIn, enabled fact
-	// metaPlugin is whether a plugin such as Multus calls the built-in pod network. A host may not report that.
-	metaPlugin fact
+	// metaPlugin is whether a plugin such as Multus calls the built-in pod network.
+	metaPlugin atomic.Bool
 	// offReason is why the cluster network is off, as last logged. It is "" if the network is on, and nil before the first reconciliation.
 	// Only the goroutine of Controller.Run uses it.
 	offReason *string

@@ -28,8 +28,7 @@ import (
 // versionedHost records the calls that configure it.
 type versionedHost struct {
 	*reporter
-	version        uint64
-	storesPodCIDRs bool
+	version uint64
 	// failure fails the next Update.
 	failure error
 	calls   []string
@@ -37,7 +36,7 @@ type versionedHost struct {
 
 func (h *versionedHost) Configure(_ context.Context, req *networkpb.ConfigureRequest, _ ...grpc.CallOption) (*networkpb.ConfigureResponse, error) {
 	h.calls = append(h.calls, fmt.Sprint("full ", req.GetCluster().GetEndpointAddresses()))
-	return &networkpb.ConfigureResponse{Version: h.version, StoresPodCidrs: h.storesPodCIDRs}, nil
+	return &networkpb.ConfigureResponse{Version: h.version}, nil
 }
 
 func (h *versionedHost) Update(_ context.Context, req *networkpb.UpdateRequest, _ ...grpc.CallOption) (*networkpb.ConfigureResponse, error) {
@@ -48,7 +47,7 @@ func (h *versionedHost) Update(_ context.Context, req *networkpb.UpdateRequest, 
 	h.version++
 	added, removed := req.GetAdded(), req.GetRemoved()
 	h.calls = append(h.calls, fmt.Sprint("update ", added.GetEndpointAddresses(), removed.GetEndpointAddresses(), len(added.GetNames())))
-	return &networkpb.ConfigureResponse{Version: h.version, StoresPodCidrs: h.storesPodCIDRs}, nil
+	return &networkpb.ConfigureResponse{Version: h.version}, nil
 }
 
 func (*versionedHost) StreamTunnel(context.Context, ...grpc.CallOption) (networkpb.NetworkService_StreamTunnelClient, error) {

@@ -113,9 +113,6 @@ func (x *Index) PodPrefixes() []string {
 	return networkpb.Strings(slices.SortedFunc(maps.Keys(x.prefixes.counts), netip.Prefix.Compare))
 }
 
-// CountPodPrefixes returns the length of PodPrefixes.
-func (x *Index) CountPodPrefixes() int { return len(x.prefixes.counts) }
-
 // allowsPod reports whether addr belongs to a pod of another node that is reachable on any port.
 func (t *Table) allowsPod(addr netip.Addr) bool {
 	elsewhere := func(pod *podindex.Pod) bool { return pod.Node() != t.node }

@@ -22,8 +22,6 @@ type Sender struct {
 	Sent      *networkpb.ConfigureRequest
 	version   uint64
 	sentCIDRs []string // the pod CIDRs of the last accepted request that had any
-	// storesPodCIDRs is that of the last response with a version. It is false for a host of release 0.10.
-	storesPodCIDRs bool
 }
 
 // Send sends a configuration to the host, and records it as the base of the next incremental update. req must be built from table.
@@ -34,21 +32,10 @@ func (s *Sender) Send(ctx context.Context, req *networkpb.ConfigureRequest, tabl
 		return nil, err
 	}
 	s.Sent = req
-	if s.version != 0 {
-		s.storesPodCIDRs = resp.GetStoresPodCidrs()
-	}
 	if len(req.GetPodCidrs()) > 0 {
 		s.sentCIDRs = req.GetPodCidrs()
 	}
 	return resp, nil
-}
-
-// RewrittenPrefixes returns how many pod prefixes the host rewrites when one changes: none, or all on a host of release 0.10.
-func (s *Sender) RewrittenPrefixes() int {
-	if s.storesPodCIDRs {
-		return 0
-	}
-	return s.Index.CountPodPrefixes()
 }
 
 // Forget makes the next Send transfer the full state.

@@ -29,10 +29,8 @@ type Snapshotter struct {
 	DNS    *DNS
 
 	snapshot atomic.Pointer[snapshot.Network]
-	// base is the current snapshot without the other nodes' pod prefixes, and complete is whether those were all of them. They were last
-	// compared at checkedAt.
+	// base is the current snapshot without the other nodes' pod prefixes, which were last compared at checkedAt.
 	base      *snapshot.Network
-	complete  bool
 	checkedAt time.Time
 }
 
@@ -71,22 +69,17 @@ func (s *Snapshotter) publish(base *snapshot.Network, req *networkpb.ConfigureRe
 	if base.Request, err = encoder.Marshal(req); err != nil {
 		return err
 	}
-	complete := !s.Sender.storesPodCIDRs // a host of release 0.10 needs all pod prefixes
-	if s.Clock.Since(s.checkedAt) < podPrefixPeriod && complete == s.complete && reflect.DeepEqual(s.base, base) {
+	if s.Clock.Since(s.checkedAt) < podPrefixPeriod && reflect.DeepEqual(s.base, base) {
 		return nil
 	}
-	switch {
-	case req.Cluster == nil:
-	case complete:
-		req.Cluster.PodCidrs = s.Sender.Index.PodPrefixes()
-	default: // the site network's peers need theirs, which the host's stored list may lack
+	if req.Cluster != nil { // the site network's peers need theirs, which the host's stored list may lack
 		req.Cluster.PodCidrs = networkpb.Strings(table.Peers)
 	}
 	next := *base
 	if next.Request, err = encoder.Marshal(req); err != nil {
 		return err
 	}
-	s.base, s.complete, s.checkedAt = base, complete, s.Clock.Now()
+	s.base, s.checkedAt = base, s.Clock.Now()
 	if !reflect.DeepEqual(s.snapshot.Load(), &next) {
 		s.snapshot.Store(&next)
 		s.SnapshotChanged()
