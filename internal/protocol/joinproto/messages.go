@@ -23,7 +23,7 @@ type Request struct {
 	// Pools is true if the host can connect to a pool. Hostname identifies the machine to the pool's operator.
 	Pools    bool   `json:"pools,omitempty"`
 	Hostname string `json:"hostname,omitempty"`
-	// ProviderID is the requested spec.providerID of the Node. With it, release 0.10 omits Pools.
+	// ProviderID is the requested spec.providerID of the Node. With it, an outdated host may omit Pools.
 	ProviderID string `json:"providerID,omitempty"`
 	// Leave, if set, is the join.LeaveMode of a request to leave a pool.
 	Leave string `json:"leave,omitempty"`

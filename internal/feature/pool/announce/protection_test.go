@@ -61,6 +61,6 @@ func TestProtectionIsSentOncePerChangeAndConnection(t *testing.T) {
 		}
 		expect("with an annotation that the autoscaler has not seen", 0, "its Node has the annotation "+store.AnnotationDoNotDisrupt)
 		s.err, s.linkAt = status.Error(codes.Unimplemented, "unknown method"), time.Now()
-		expect("with a host of release 0.10", 1)
+		expect("with an outdated host", 1)
 	})
 }

@@ -12,14 +12,11 @@ import (
 
 const poolDropIn = "etc/systemd/system/tombolo-pool.service.d/autoscaled.conf"
 
-// Each fake tombolo records a leave in the file left. The current one spares a machine that has the file protected.
-const (
-	currentLeave = `case "$* ${TOMBOLO_UNLESS_PROTECTED:+--unless-protected}" in
+// fakeLeave records a leave in the file left, and spares a machine that has the file protected.
+const fakeLeave = `case $* in
 *--unless-protected*) [ ! -e "$MACHINE/protected" ] || exit 0 ;;
 esac
 echo "$*" >"$MACHINE/left"`
-	release010Leave = `case $* in *--unless-protected*) exit 2 ;; esac; echo "$*" >"$MACHINE/left"`
-)
 
 // bootAutoscaled runs the autoscaler's user data with these flags.
 func bootAutoscaled(t *testing.T, flags ...string) *machine {
@@ -54,7 +51,7 @@ func TestAutoscaledMachineLeavesOnlyAtAnUnprotectedPowerOff(t *testing.T) {
 		if arguments := m.read("arguments"); strings.Count(arguments, "\n--leave") != 1 {
 			t.Fatalf("%q: the installer has the arguments %q, want --leave-on-shutdown once", flags, arguments)
 		}
-		m.stub("tombolo", currentLeave)
+		m.stub("tombolo", fakeLeave)
 		for target, want := range map[string]bool{
 			"poweroff.target": true, "halt.target": true, "reboot.target": false, "kexec.target": false, "soft-reboot.target": false,
 		} {
@@ -69,10 +66,6 @@ func TestAutoscaledMachineLeavesOnlyAtAnUnprotectedPowerOff(t *testing.T) {
 				t.Errorf("%q: the host has left in the state %s", flags, state)
 			}
 			must(t, os.Remove(m.path(state)))
-		}
-		m.stub("tombolo", release010Leave)
-		if got, want := m.leavesAt("poweroff.target"), flags != nil; got != want || m.leavesAt("reboot.target") {
-			t.Errorf("%q: a host of 0.10 has left at the power-off: %t, want %t, and never at a reboot", flags, got, want)
 		}
 	}
 }

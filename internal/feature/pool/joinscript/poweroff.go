@@ -12,37 +12,32 @@ import (
 // AutoscaledDropInPath is a drop-in of the unit that --leave-on-shutdown installs. Only an autoscaler's machine has it.
 const AutoscaledDropInPath = "/etc/systemd/system/tombolo-pool.service.d/autoscaled.conf"
 
-// writeDropIn is a format with the drop-in's directory and path, and the command that leaves. A drop-in, unlike a new flag, also applies
-// to the installer of release 0.10. That installer stores the token, which would hold up a rotation of the pool's CA.
+// writeDropIn is a format with the drop-in's directory and path.
 const writeDropIn = `mkdir -p %s
 cat >%s <<'END'
 # Installed by the user data of tombolo autoscale. The machine's token is spent, so it leaves only at a power-off, and never joins again.
 # A stopped host process cannot terminate pods. tombolo-self-shutdown stops it before it powers the machine off.
 [Service]
 ExecStart=
-ExecStart=rm -f /etc/tombolo/pool-token
+ExecStart=true
 ExecStop=
 ExecStop=-/bin/sh -c 'PATH=$$PATH:/opt/bin; \
   case $$(systemctl list-jobs --full --no-legend) in *" poweroff.target "* | *" halt.target "*) ;; *) exit 0 ;; esac; \
   systemctl is-active --quiet tombolo-host.service || exit 0; \
-  %s --timeout ${LEAVE_TIMEOUT}'
+  tombolo host leave --unless-protected --timeout ${LEAVE_TIMEOUT}'
 END`
 
 // leaveAtPowerOff returns the installer's flags and the shell commands with which an autoscaler's machine leaves its pool when it powers
 // off, and keeps its Node over a reboot. --leave-on-shutdown=false among the user's flags turns that off.
-//
-// A host of release 0.10 does not know whether it is protected. It rejects the flag --unless-protected, and ignores the flag's variable.
-// It therefore leaves only if the user has set --leave-on-shutdown.
 func leaveAtPowerOff(own []string) (flags, commands []string) {
 	parsed := InstallFlags()
 	_ = parsed.Parse(own) // CheckFlags has reported the error
-	flags, leave := own, "TOMBOLO_UNLESS_PROTECTED=true tombolo host leave"
+	flags = own
 	switch choice := parsed.Lookup(LeaveOnShutdownFlag); {
 	case !choice.Changed:
 		flags = slices.Concat(own, []string{"--" + LeaveOnShutdownFlag})
-		leave = "tombolo host leave --unless-protected"
 	case choice.Value.String() != "true":
 		return own, nil
 	}
-	return flags, []string{fmt.Sprintf(writeDropIn, path.Dir(AutoscaledDropInPath), AutoscaledDropInPath, leave)}
+	return flags, []string{fmt.Sprintf(writeDropIn, path.Dir(AutoscaledDropInPath), AutoscaledDropInPath)}
 }

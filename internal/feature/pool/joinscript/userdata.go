@@ -11,14 +11,13 @@ import (
 	"github.com/tombolo-dev/tombolo/deploy/systemd"
 )
 
-// blockMetadata sets --block-metadata of the installer. It uses the flag's variable, which a flag overrides, and which the installer of
-// release 0.10 ignores, while it would reject the flag.
+// blockMetadata sets --block-metadata of the installer. It uses the flag's variable, so that the user's flag overrides it.
 const blockMetadata = `# Pods must not read this token from the metadata service. The variable sets the installer's --block-metadata.
 export TOMBOLO_BLOCK_METADATA=true
 `
 
 // pendingJoin is a format with the unit's name and text, the script's path and header, and the line. The first attempt runs in the
-// foreground, so that the commands after it usually find a host. The installer of release 0.10 does not remove the script.
+// foreground, so that the commands after it usually find a host.
 const pendingJoin = `cat >/etc/systemd/system/%[1]s <<'END'
 %[2]sEND
 systemctl enable --quiet %[1]s

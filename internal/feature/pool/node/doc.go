@@ -69,7 +69,7 @@
 // A restore can bring OLD back. The ID of NEW therefore proves which claim it has replaced (store.Succeeds), and a certificate of either
 // machine makes the pod record the replacement again. A replaced claim in a Lease becomes a placeholder, and no pod is deleted for it.
 //
-// A CA rotation treats NEW like the claim of any join. A pod of release 0.10 rejects the token as unknown.
+// A CA rotation treats NEW like the claim of any join.
 //
 // # Parked slots
 //

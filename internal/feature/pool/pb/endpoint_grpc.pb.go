@@ -39,8 +39,8 @@ type EndpointServiceClient interface {
 	// SetNodePorts replaces the addresses that the host stores for a pool without a load balancer. It is idempotent, and the node repeats
 	// it. It returns INVALID_ARGUMENT for a malformed address or more than 64.
 	SetNodePorts(ctx context.Context, in *SetNodePortsRequest, opts ...grpc.CallOption) (*SetNodePortsResponse, error)
-	// SetProtection stores whether the host's machine is protected from powering itself off. It is idempotent, and the node repeats it. A
-	// host of release 0.10 lacks it.
+	// SetProtection stores whether the host's machine is protected from powering itself off. It is idempotent, and the node repeats it. An
+	// outdated host may lack it.
 	SetProtection(ctx context.Context, in *SetProtectionRequest, opts ...grpc.CallOption) (*SetProtectionResponse, error)
 }
 
@@ -94,8 +94,8 @@ type EndpointServiceServer interface {
 	// SetNodePorts replaces the addresses that the host stores for a pool without a load balancer. It is idempotent, and the node repeats
 	// it. It returns INVALID_ARGUMENT for a malformed address or more than 64.
 	SetNodePorts(context.Context, *SetNodePortsRequest) (*SetNodePortsResponse, error)
-	// SetProtection stores whether the host's machine is protected from powering itself off. It is idempotent, and the node repeats it. A
-	// host of release 0.10 lacks it.
+	// SetProtection stores whether the host's machine is protected from powering itself off. It is idempotent, and the node repeats it. An
+	// outdated host may lack it.
 	SetProtection(context.Context, *SetProtectionRequest) (*SetProtectionResponse, error)
 	mustEmbedUnimplementedEndpointServiceServer()
 }
