@@ -136,7 +136,6 @@ func (h *statusHandler) offlineState(ctx context.Context, link string) string {
 
 func countPods(view PodView) *diagnostics.Pods {
 	count := &diagnostics.Pods{
-		Ready:            new(0),
 		NotReady:         map[string]string{},
 		WaitingForImages: map[string]string{},
 		PullFailures:     map[string]string{},
@@ -153,7 +152,7 @@ func countPods(view PodView) *diagnostics.Pods {
 			count.Total++
 		}
 		if unfinished && conditions.PodIs(pod, v1.PodReady) {
-			*count.Ready++
+			count.Ready++
 		}
 		problem := diagnostics.ProblemOf(pod)
 		if problem == nil || !unfinished && pod.DeletionTimestamp == nil {

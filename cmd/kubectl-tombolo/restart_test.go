@@ -51,9 +51,9 @@ func TestRestartExplainsAFailureAndDoesNotRetry(t *testing.T) {
 	a := statusAPI{}
 	node := a.addNode("edge", v1.ConditionTrue, `{"bootID": "new"}`)
 	for want, response := range map[string]any{
-		"you lack the permission to create nodes/proxy": forbidden("nodes"),
-		"the node's process is older than 0.11":         nil,
-		"edge: set --allow-upgrades [2J":                plainError{http.StatusForbidden, "set --allow-upgrades\x1b[2J"},
+		"you lack the permission to create nodes/proxy":  forbidden("nodes"),
+		"the node's process does not serve this request": nil,
+		"edge: set --allow-upgrades [2J":                 plainError{http.StatusForbidden, "set --allow-upgrades\x1b[2J"},
 	} {
 		a[restartRoute] = response
 		a.runCommand(t, "restart", "edge").expect(exitFailure, want)
@@ -81,7 +81,7 @@ func TestStatusOfOneNodeShowsContainerdsJournal(t *testing.T) {
 	const journal = "/nodes/edge/proxy/tombolo/containerdlog"
 	a := statusAPI{"/nodes/edge/proxy" + diagnostics.PathChecks: "{}"}
 	a.addNode("edge", v1.ConditionTrue, "{}")
-	a.run(t, "edge").expect(0, "containerd's journal: the node's process is older than 0.11")
+	a.run(t, "edge").expect(0, "containerd's journal: the node's process does not serve this request")
 	a[journal] = plainError{http.StatusForbidden, "set allow.nodeLogs"}
 	a.run(t, "edge").expect(0, "containerd's journal: set allow.nodeLogs")
 

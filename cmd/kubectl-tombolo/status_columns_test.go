@@ -73,7 +73,5 @@ func TestStatusShowsHowLongALinkHasBeenDown(t *testing.T) {
 func TestStatusCountsReadyPods(t *testing.T) {
 	a := statusAPI{}
 	a.addNode("crashing", v1.ConditionTrue, `{"pods": {"ready": 0, "running": 1, "total": 1}}`)
-	a.addNode("of-0.10", v1.ConditionTrue,
-		`{"pods": {"running": 3, "total": 3, "notReady": {"a/crash": "CrashLoopBackOff", "a/till": "WaitingForImages"}}}`)
-	a.run(t).expect(0).expectColumn("PODS", "0/1", "2/3")
+	a.run(t).expect(0).expectColumn("PODS", "0/1")
 }

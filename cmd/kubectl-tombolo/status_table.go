@@ -80,7 +80,7 @@ func statusCells(r *status.Row, now time.Time) []string {
 		roundTrip = fmt.Sprintf("%.1fms", r.RoundTripSeconds*1000)
 	}
 	if r.Pods != nil {
-		pods = fmt.Sprintf("%d/%d", r.Pods.CountReady(), r.Pods.Total)
+		pods = fmt.Sprintf("%d/%d", r.Pods.Ready, r.Pods.Total)
 	}
 	if times := slices.DeleteFunc([]time.Time{r.NodeCertificateExpires, r.HostCertificateExpires}, time.Time.IsZero); len(times) > 0 {
 		expires = "expired"

@@ -112,7 +112,7 @@ func newFleetAPI() statusAPI {
 	}
 	up := a.addNode("burst-0", v1.ConditionTrue, diagnostics.Status{
 		Link: diagnostics.LinkUp, RoundTripSeconds: 0.0423, NodeVersion: "v0.2.0", HostVersion: "v0\x1b[2J\u009b\t1", Offline: diagnostics.OfflineStandby,
-		Pods: &diagnostics.Pods{Ready: new(3), Running: 3, Total: 4}, NodeCertificateExpires: statusTime.AddDate(1, 0, 0), HostCertificateExpires: statusTime.AddDate(0, 0, 20),
+		Pods: &diagnostics.Pods{Ready: 3, Running: 3, Total: 4}, NodeCertificateExpires: statusTime.AddDate(1, 0, 0), HostCertificateExpires: statusTime.AddDate(0, 0, 20),
 	})
 	up.Labels = poolNode("", "").Labels
 	up.Annotations[upgrade.AnnotationState], up.Annotations[upgrade.AnnotationMessage] = string(upgrade.Failed), "the host reverted the binary"
@@ -155,7 +155,7 @@ wary      -       True      -      -        v0.1.5         v0.1.0         -     
 	const warnings = `Warning: dead: the node's process has stopped reporting to the API server: check its pod
 Warning: hidden: you lack the permission to get nodes/proxy
 Warning: killed: reaching the node's process: connection refused
-Warning: old: the node's process does not serve its status
+Warning: old: the node's process does not serve this request
 Warning: wary: Forbidden (user=apiserver)
 `
 	if r.stdout != table || r.stderr != warnings {
@@ -201,7 +201,7 @@ func TestStatusOfOneNodeShowsChecksAndLog(t *testing.T) {
 	a[checks] = map[string][]diagnostics.Finding{"findings": {{Check: "link", Status: "failed"}}}
 	a[log] = plainError{http.StatusForbidden, "set allow.nodeLogs"}
 	a.run(t, "burst-0").expect(exitFindings, "FAILED link", "Host log: set allow.nodeLogs")
-	a.run(t, "old").expect(exitFailure, "old - False Down", "the checks did not run: the node's process does not serve its status")
+	a.run(t, "old").expect(exitFailure, "old - False Down", "the checks did not run: the node's process does not serve this request")
 }
 
 func TestStatusOfOneNodeFoldsPermissionsAndEndsWithFailures(t *testing.T) {

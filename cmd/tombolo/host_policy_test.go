@@ -87,8 +87,8 @@ func TestUnusableDefaultPolicyStopsTheHost(t *testing.T) {
 
 func TestUpgradeThatWouldActivateThePolicyIsDeclined(t *testing.T) {
 	const (
-		fromRelease010 = `{"version": 1, "role": "check"}`
-		fromThis       = `{"version": 1, "role": "check", "defaultPolicy": true}`
+		fromOutdated = `{"version": 1, "role": "check"}`
+		fromThis     = `{"version": 1, "role": "check", "defaultPolicy": true}`
 	)
 	m := newMachine(t)
 	check := func(step string, declines bool, flags ...string) {
@@ -100,13 +100,13 @@ func TestUpgradeThatWouldActivateThePolicyIsDeclined(t *testing.T) {
 			t.Errorf("exit %d: %s", code, out)
 		}
 	}
-	check(fromRelease010, false)
+	check(fromOutdated, false)
 	file := m.write(t, defaultPolicy, strictPolicy)
-	check(fromRelease010, true)
-	check(fromRelease010, false, "--policy", file)
+	check(fromOutdated, true)
+	check(fromOutdated, false, "--policy", file)
 	check(fromThis, false)
 	m.write(t, defaultPolicy, "allow: everything")
-	check(fromRelease010, true)
+	check(fromOutdated, true)
 }
 
 // upgradeDenial starts a host process with the stored settings, as the unit does, and returns a function that requests why it denies

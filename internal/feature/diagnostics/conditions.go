@@ -40,8 +40,7 @@ const (
 
 // The conditions that a host adds to the container runtime's status while they are false.
 const (
-	// RuntimeStartsPods is false if the host's test sandbox has failed or, with ReasonTesting, has no result yet. A host also adds it while
-	// it is true.
+	// RuntimeStartsPods is false if the host's test sandbox has failed or, with ReasonTesting, has no result yet.
 	RuntimeStartsPods = "TomboloStartsPods"
 	ReasonTesting     = "Testing"
 	// RuntimeCurrent is false if containerd's binary has been replaced, and the host will not restart containerd.

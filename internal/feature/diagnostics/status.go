@@ -5,8 +5,6 @@ package diagnostics
 
 import (
 	"time"
-
-	"github.com/tombolo-dev/tombolo/internal/feature/prepull"
 )
 
 // The routes respond with a Status, with the report of tombolo check, and with the ends of the host's log and containerd's journal as text.
@@ -102,28 +100,13 @@ type Network struct {
 
 // Pods counts the pods that have not finished, as the node last observed them.
 type Pods struct {
-	// Ready is nil if the node is of release 0.10.
-	Ready   *int `json:"ready,omitempty"`
-	Running int  `json:"running"`
-	Total   int  `json:"total"`
+	Ready   int `json:"ready"`
+	Running int `json:"running"`
+	Total   int `json:"total"`
 	// NotReady has PodProblem.Reason by namespace/name, also for a finished pod that is still terminating.
 	NotReady map[string]string `json:"notReady,omitempty"`
 	// WaitingForImages has the message of each pod that waits for the images of its replacement, by namespace/name.
 	WaitingForImages map[string]string `json:"waitingForImages,omitempty"`
 	// PullFailures has the error and the remedy for each pod that cannot pull an image of its own, by namespace/name.
 	PullFailures map[string]string `json:"pullFailures,omitempty"`
-}
-
-// CountReady returns Ready or, for a node of release 0.10, the number of pods that it reports no problem for.
-func (p *Pods) CountReady() int {
-	if p.Ready != nil {
-		return *p.Ready
-	}
-	ready := p.Total
-	for _, reason := range p.NotReady {
-		if reason != prepull.ReasonWaiting {
-			ready--
-		}
-	}
-	return max(0, ready)
 }

@@ -260,7 +260,7 @@ type HelloResponse struct {
 	NewestProtocol uint32 `protobuf:"varint,4,opt,name=newest_protocol,json=newestProtocol,proto3" json:"newest_protocol,omitempty"`
 	// TCP congestion control algorithm of the host's socket for this call, such as "bbr". Empty if the host has no such socket.
 	CongestionControl string `protobuf:"bytes,5,opt,name=congestion_control,json=congestionControl,proto3" json:"congestion_control,omitempty"`
-	// The release that the host was built from, such as "0.11.0", whatever version the build has set. Release 0.10 leaves it empty.
+	// The release that the host was built from, such as "0.11.0", whatever version the build has set. Earlier releases omit it.
 	Release       string `protobuf:"bytes,6,opt,name=release,proto3" json:"release,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -442,7 +442,7 @@ type FactsResponse struct {
 	CpuIds int32 `protobuf:"varint,31,opt,name=cpu_ids,json=cpuIds,proto3" json:"cpu_ids,omitempty"`
 	// Most recent kills of the global OOM killer in this boot, oldest first.
 	OomKills []*OOMKill `protobuf:"bytes,32,rep,name=oom_kills,json=oomKills,proto3" json:"oom_kills,omitempty"`
-	// Whether the loopback interface has IPv6. Always set: a node recognizes a host of release 0.10 or later by it.
+	// Whether the loopback interface has IPv6.
 	Ipv6Loopback *bool `protobuf:"varint,33,opt,name=ipv6_loopback,json=ipv6Loopback,proto3,oneof" json:"ipv6_loopback,omitempty"`
 	// Serial number from the firmware, if available.
 	SerialNumber  string `protobuf:"bytes,34,opt,name=serial_number,json=serialNumber,proto3" json:"serial_number,omitempty"`
@@ -1467,7 +1467,7 @@ type EnsureVolumeResponse struct {
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// The directory's current group, if it was not changed to fs_group because another pod uses the directory.
 	OtherGroup *int64 `protobuf:"varint,2,opt,name=other_group,json=otherGroup,proto3,oneof" json:"other_group,omitempty"`
-	// Always true. A node of release 0.10 otherwise rejects a volume that has mount_options.
+	// Unused, and kept so that its number is not reused.
 	Mounted       bool `protobuf:"varint,3,opt,name=mounted,proto3" json:"mounted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3920,7 +3920,7 @@ type RunHookResponse struct {
 	HttpFallback bool `protobuf:"varint,5,opt,name=http_fallback,json=httpFallback,proto3" json:"http_fallback,omitempty"`
 	// Whether the hook was cut short because its container exited.
 	ContainerEnded bool `protobuf:"varint,6,opt,name=container_ended,json=containerEnded,proto3" json:"container_ended,omitempty"`
-	// How long the hook ran. It is absent if that is unknown, and before release 0.11.
+	// How long the hook ran. It is absent if that is unknown.
 	Duration      *durationpb.Duration `protobuf:"bytes,7,opt,name=duration,proto3" json:"duration,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -134,7 +134,7 @@ func (b *batchClient) send(ctx context.Context, uid types.UID, c batchCall) (*ba
 		return nil, nil, fmt.Errorf("%w: encoding the request of %s: %w", errdefs.ErrInternal, c.method, err)
 	}
 	request := &batchpb.CallAndInspectRequest{
-		Method: c.method, Request: encoded, Labels: b.runtime.Selector(uid), Start: c.start, TerminationMessages: true,
+		Method: c.method, Request: encoded, Labels: b.runtime.Selector(uid), Start: c.start,
 	}
 	sent := b.clock.Now()
 	result, err := cri.Call(ctx, b.runtime, c.operation, cmp.Or(c.timeout, cri.DefaultTimeout), b.service.CallAndInspect, request)

@@ -59,7 +59,6 @@ func (s *batchService) CallAndInspect(ctx context.Context, r *batchpb.CallAndIns
 			out = inspection
 		}
 	}
-	out.CanStart = true // a node of release 0.10 requires it
 	out.Start = started
 	out.Response, err = proto.Marshal(resp)
 	return out, err

@@ -280,29 +280,6 @@ func TestMalformedBatchIsRejected(t *testing.T) {
 	}
 }
 
-func TestBatchHasTheFieldsThatThePreviousReleaseRequires(t *testing.T) {
-	conn := &recordedBatch{ClientConnInterface: serveBatches(t, ServerOptions{Runtime: &onePodRuntime{}})()}
-	batches := NewBatches(conn, cri.NewClient(conn, cri.ClientOptions{Identity: batchOwner}), clock.RealClock{})
-	if _, err := batches.StartAndInspect(t.Context(), "a", "own"); err != nil {
-		t.Fatal(err)
-	}
-	if !conn.request.GetTerminationMessages() || !conn.response.GetCanStart() {
-		t.Errorf("the request is %v, and the response %v", conn.request, conn.response)
-	}
-}
-
-// recordedBatch keeps the messages of the last batch.
-type recordedBatch struct {
-	grpc.ClientConnInterface
-	request  *batchpb.CallAndInspectRequest
-	response *batchpb.CallAndInspectResponse
-}
-
-func (r *recordedBatch) Invoke(ctx context.Context, method string, args, reply any, o ...grpc.CallOption) error {
-	r.request, r.response = args.(*batchpb.CallAndInspectRequest), reply.(*batchpb.CallAndInspectResponse)
-	return r.ClientConnInterface.Invoke(ctx, method, args, reply, o...)
-}
-
 func TestOversizedTerminationMessageOfABatchIsDropped(t *testing.T) {
 	messages := map[string][]byte{"fits": make([]byte, batch.MessageBytes), "oversized": make([]byte, batch.MessageBytes+1)}
 	got := inspectionFromWire(&batchpb.Pod{TerminationMessages: messages}).Messages

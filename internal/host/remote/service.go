@@ -40,7 +40,7 @@ func (s *service) EnsureVolume(ctx context.Context, r *hostpb.EnsureVolumeReques
 		return nil, err
 	}
 	ready, err := s.host.EnsureVolume(ctx, types.UID(r.GetUid()), volume)
-	return &hostpb.EnsureVolumeResponse{Path: ready.Path, OtherGroup: ready.OtherGroup, Mounted: true}, grpcutil.ToStatus(err)
+	return &hostpb.EnsureVolumeResponse{Path: ready.Path, OtherGroup: ready.OtherGroup}, grpcutil.ToStatus(err)
 }
 
 func (s *service) WriteFiles(ctx context.Context, r *hostpb.WriteFilesRequest) (*hostpb.WriteFilesResponse, error) {

@@ -299,15 +299,3 @@ func TestUnknownVolumeKindIsNotIgnored(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
-
-func TestResponsesHaveTheFieldsThatThePreviousReleaseRequires(t *testing.T) {
-	raw := hostpb.NewHostServiceClient(connect(t, &fakeHost{facts: &host.Facts{}}, nil).conn)
-	facts, err := raw.Facts(t.Context(), &hostpb.FactsRequest{})
-	if err != nil || facts.Ipv6Loopback == nil {
-		t.Errorf("the facts are %v with the error %v, want ipv6_loopback", facts, err)
-	}
-	volume, err := raw.EnsureVolume(t.Context(), volumeToWire("u", host.Volume{Name: "v", Local: &host.LocalVolume{Path: "/disk"}}))
-	if err != nil || !volume.GetMounted() {
-		t.Errorf("the volume is %v with the error %v, want mounted", volume, err)
-	}
-}

@@ -66,16 +66,6 @@ func TestHealthyHostIsTestedOnceAndAfterEachChange(t *testing.T) {
 	r.expect(time.Second, "", 1)
 }
 
-func TestPassedTestIsReported(t *testing.T) {
-	r := newTesterRig(t)
-	r.expect(time.Second, "", 1)
-	w := &Watchdog{tester: r.tester, follower: &follower{outdated: r.outdated}}
-	conditions := w.conditions()
-	if len(conditions) != 1 || conditions[0].GetType() != diagnostics.RuntimeStartsPods || !conditions[0].GetStatus() {
-		t.Errorf("the conditions are %v, want only a true %s", conditions, diagnostics.RuntimeStartsPods)
-	}
-}
-
 func TestPodThatFailsByItselfBlocksNothing(t *testing.T) {
 	r := newTesterRig(t)
 	r.expect(time.Second, "", 1)

@@ -112,14 +112,16 @@ func (c watchedConn) Invoke(ctx context.Context, method string, args, reply any,
 	return err
 }
 
-// conditions returns the state of the test sandbox, and the other conditions that are false. A node of release 0.10 needs a passed test
-// to be reported too.
+// conditions returns the conditions that are false.
 func (w *Watchdog) conditions() []*runtimeapi.RuntimeCondition {
-	startsPods := &runtimeapi.RuntimeCondition{Type: diagnostics.RuntimeStartsPods, Status: true}
+	var conditions []*runtimeapi.RuntimeCondition
 	if fault := w.tester.fault.Load(); fault != nil {
-		startsPods = &runtimeapi.RuntimeCondition{Type: diagnostics.RuntimeStartsPods, Reason: fault.reason, Message: fault.message}
+		conditions = append(conditions, &runtimeapi.RuntimeCondition{
+			Type:    diagnostics.RuntimeStartsPods,
+			Reason:  fault.reason,
+			Message: fault.message,
+		})
 	}
-	conditions := []*runtimeapi.RuntimeCondition{startsPods}
 	if message := w.follower.outdated.Load(); message != nil {
 		conditions = append(conditions, &runtimeapi.RuntimeCondition{
 			Type:    diagnostics.RuntimeCurrent,

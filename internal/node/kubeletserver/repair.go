@@ -5,11 +5,9 @@ package kubeletserver
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 
-	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
@@ -18,8 +16,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/logtail"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
-
-var errHostPredatesRepair = errors.New("the host's tombolo is older than 0.11: upgrade it, or log in to the host")
 
 // repairHandler serves containerd's journal, its restart and the reboot. It needs the link, but neither containerd nor the engine.
 type repairHandler struct {
@@ -72,11 +68,8 @@ func (h *repairHandler) serveAction(w http.ResponseWriter, r *http.Request, unkn
 }
 
 func repairError(ctx context.Context, err error) error {
-	switch err = grpcutil.ToNative(ctx, err); {
-	case err == nil:
+	if err == nil {
 		return nil
-	case errdefs.IsNotImplemented(err):
-		return errHostPredatesRepair
 	}
-	return safetext.ExcerptError(err)
+	return safetext.ExcerptError(grpcutil.ToNative(ctx, err))
 }

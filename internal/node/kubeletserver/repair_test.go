@@ -47,9 +47,6 @@ func TestRebootReachesTheHostAtMostOnce(t *testing.T) {
 		"lost response": {
 			method: "POST", hostErr: errdefs.ErrUnavailable, code: http.StatusServiceUnavailable, calls: 1, text: "may be rebooting",
 		},
-		"host of 0.10": {
-			method: "POST", hostErr: errdefs.ErrNotImplemented, code: http.StatusInternalServerError, calls: 1, text: "older than 0.11",
-		},
 		"failed": {method: "POST", hostErr: errors.New("a\x1b\nb"), code: http.StatusInternalServerError, calls: 1, text: "a  b"},
 		"denied": {
 			method: "POST", hostErr: errdefs.ErrPermissionDenied, code: http.StatusForbidden, calls: 1, text: "permission denied",

@@ -22,8 +22,7 @@ import (
 )
 
 const (
-	// daemonHoldLimit is how long a Ready Node waits for its DaemonSets' pods. An autoscaler of release 0.10 does not know the hold, and
-	// backs off from the pods that are still Pending after 30 s.
+	// daemonHoldLimit is how long a Ready Node waits for its DaemonSets' pods.
 	daemonHoldLimit = 20 * time.Second
 	// daemonHoldPeriod is how often a Ready Node checks for those pods.
 	daemonHoldPeriod = 250 * time.Millisecond

@@ -38,13 +38,9 @@ func TestRestartNeedsConsentPermissionAndTheLink(t *testing.T) {
 	policy := filepath.Join(t.TempDir(), "policy.yaml")
 	framework.Must(t, os.WriteFile(policy, []byte("apiVersion: tombolo.dev/v1alpha1\nkind: HostPolicy\nallow: {}\n"), 0o600))
 	node := framework.SharedEnvironment(t).NewNode(t)
-	node.HostBinary = framework.RequireRelease(t, framework.LastRelease)
 	node.HostArgs = []string{"--policy", policy}
 	node.Start(t)
 	f, name := framework.NewFixture(t, node), node.NodeName
-	awaitPluginFailure(f, "the host's tombolo is older than 0.11", "restart", name)
-
-	node.SwitchHostBinary(t, framework.TomboloBinary.Path(t))
 	framework.Must(t, node.Host.StopContainerd(t.Context()))
 	node.KillNodeProcess(t)
 	node.RestartNodeProcess(t)

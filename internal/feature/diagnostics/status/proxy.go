@@ -13,8 +13,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
-
-	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 )
 
 func getFromNode(ctx context.Context, client kubernetes.Interface, node, path string, timeout time.Duration) ([]byte, error) {
@@ -33,7 +31,7 @@ func callNode(ctx context.Context, request *rest.Request, verb, node, path strin
 	case err == nil:
 		return result.Raw()
 	case fromNode && apierrors.IsNotFound(err):
-		return nil, missingRoute(path)
+		return nil, errors.New("the node's process does not serve this request")
 	case fromNode:
 		return nil, errors.New(response.Message)
 	case apierrors.IsForbidden(err):
@@ -42,12 +40,4 @@ func callNode(ctx context.Context, request *rest.Request, verb, node, path strin
 		return nil, fmt.Errorf("the node's process did not respond within %s: check its pod", timeout)
 	}
 	return nil, fmt.Errorf("reaching the node's process: %w", err)
-}
-
-func missingRoute(path string) error {
-	switch path {
-	case diagnostics.PathContainerdLog, diagnostics.PathRestart, diagnostics.PathReboot:
-		return errors.New("the node's process is older than 0.11: upgrade the Helm release")
-	}
-	return errors.New("the node's process does not serve its status")
 }

@@ -27,7 +27,7 @@ const (
 // ReclaimImagesRequest selects what may be removed.
 type ReclaimImagesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Keeps what pods are waiting for: spared images and partial downloads. A host of 0.10 ignores it.
+	// Keeps what pods are waiting for: spared images and partial downloads.
 	KeepAwaited   bool `protobuf:"varint,1,opt,name=keep_awaited,json=keepAwaited,proto3" json:"keep_awaited,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

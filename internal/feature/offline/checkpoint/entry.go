@@ -147,26 +147,7 @@ func Decode[T any](data []byte) (T, error) {
 func EncodePod(pod *v1.Pod) ([]byte, error) {
 	lean := *pod
 	lean.ManagedFields, lean.ResourceVersion = nil, ""
-	lean.Spec = withoutNewDefaults(&pod.Spec)
 	return Encode(&lean, nil)
-}
-
-// withoutNewDefaults returns a copy of spec without the fields of Kubernetes 1.38 whose value equals their absence. A host of release
-// 0.10 does not know these fields, and would reject the pod.
-func withoutNewDefaults(spec *v1.PodSpec) v1.PodSpec {
-	out := spec.DeepCopy()
-	if out.PodNetwork != nil && *out.PodNetwork == v1.PodNetworkDefault {
-		out.PodNetwork = nil
-	}
-	for _, containers := range [][]v1.Container{out.InitContainers, out.Containers} {
-		for i := range containers {
-			security := containers[i].SecurityContext
-			if security != nil && security.CgroupOptions != nil && *security.CgroupOptions == (v1.CgroupOptions{}) {
-				security.CgroupOptions = nil
-			}
-		}
-	}
-	return *out
 }
 
 // DecodePod returns the pod of an entry. It rejects a spec with unknown fields, which a newer node may have written: a container

@@ -63,31 +63,6 @@ func TestPodsSkipsPartiallyReadableEntries(t *testing.T) {
 	}
 }
 
-func TestEncodePodOmitsOnlyTheDefaultsThatAnOlderHostRejects(t *testing.T) {
-	for _, tc := range []struct {
-		network v1.PodNetwork
-		options v1.CgroupOptions
-		kept    bool
-	}{
-		{v1.PodNetworkDefault, v1.CgroupOptions{}, false},
-		{v1.PodNetworkIsolated, v1.CgroupOptions{MountMode: new(v1.CgroupMountModeReadOnly)}, true},
-	} {
-		containers := []v1.Container{{SecurityContext: &v1.SecurityContext{CgroupOptions: &tc.options}}, {}}
-		pod := &v1.Pod{Spec: v1.PodSpec{PodNetwork: &tc.network, InitContainers: containers, Containers: containers}}
-		before := pod.DeepCopy()
-		data, err := EncodePod(pod)
-		must(t, err)
-		for _, field := range []string{"podNetwork", "cgroupOptions"} {
-			if kept := strings.Contains(string(data), field); kept != tc.kept {
-				t.Errorf("%s is kept: %t, want %t: %s", field, kept, tc.kept, data)
-			}
-		}
-		if !reflect.DeepEqual(pod, before) {
-			t.Errorf("EncodePod changed its argument to %v", pod)
-		}
-	}
-}
-
 func TestDecodePodIgnoresRemovedStatusFields(t *testing.T) {
 	pod, err := DecodePod([]byte(`{"version":1,"value":{"spec":{"containers":null},"status":{"phase":"Running",` +
 		`"volumeHealth":[{"name":"v"}],"nodeAllocatableResourceClaimStatuses":[{"resourceClaimName":"c"}]}}}`))

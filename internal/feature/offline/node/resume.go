@@ -61,7 +61,7 @@ func (a *Agent) resume(ctx context.Context) (statuses int, err error) {
 		return 0, err
 	}
 	var clockOffset time.Duration
-	if resp.GetHostTime() != 0 {
+	if resp.GetHostTime() != 0 { // an outdated host may not report it
 		clockOffset = time.Unix(0, resp.GetHostTime()).Sub(a.opts.Clock.Now())
 	}
 	recorded := map[types.UID]*v1.PodStatus{}

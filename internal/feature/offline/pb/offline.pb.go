@@ -496,7 +496,7 @@ type ResumeResponse struct {
 	Token string `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
 	// The pods whose status changed, encoded like pod entries.
 	Journal [][]byte `protobuf:"bytes,2,rep,name=journal,proto3" json:"journal,omitempty"`
-	// The host's wall clock, in nanoseconds since 1970. The node cannot measure it before the hand-back. A host of 0.10 sends 0.
+	// The host's wall clock, in nanoseconds since 1970. The node cannot measure it before the hand-back. An outdated host may send 0.
 	HostTime      int64 `protobuf:"varint,3,opt,name=host_time,json=hostTime,proto3" json:"host_time,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -39,7 +39,7 @@ func TestCrashLoopRevertsOnlyToABinaryThatLoadsThePolicy(t *testing.T) {
 	m.install()
 	must(t, m.signal(syscall.SIGTERM))
 	record, _ := m.binary.probation()
-	record.DefaultPolicy = false // as after an upgrade from release 0.10
+	record.DefaultPolicy = false // as after the upgrade of an outdated host
 	must(t, m.binary.write(probationFile, record))
 	m.start(true, time.Minute)
 	m.restart(syscall.SIGKILL, maxCrashes)

@@ -42,7 +42,7 @@ type step struct {
 	// SHA256 and Attempt identify the new binary and the upgrade attempt, as the node sent them in the upload's header.
 	SHA256  string `json:"sha256"`
 	Attempt string `json:"attempt,omitempty"`
-	// DefaultPolicy is set if the binary that is being replaced loads the default policy file. Release 0.10 does not.
+	// DefaultPolicy is set if the binary that is being replaced loads the default policy file. An outdated host may not.
 	DefaultPolicy bool `json:"defaultPolicy,omitempty"`
 }
 

@@ -35,7 +35,7 @@ type CallAndInspectRequest struct {
 	Labels map[string]string `protobuf:"bytes,3,rep,name=labels,proto3" json:"labels,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// With CreateContainer, the start that follows. Required for that method, and ignored for the others.
 	Start *Start `protobuf:"bytes,4,opt,name=start,proto3" json:"start,omitempty"`
-	// Always true. A host of release 0.10 otherwise omits the termination messages from the inspection.
+	// Unused, and kept so that its number is not reused.
 	TerminationMessages bool `protobuf:"varint,5,opt,name=termination_messages,json=terminationMessages,proto3" json:"termination_messages,omitempty"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
@@ -225,7 +225,7 @@ type CallAndInspectResponse struct {
 	SandboxStatus []byte `protobuf:"bytes,2,opt,name=sandbox_status,json=sandboxStatus,proto3" json:"sandbox_status,omitempty"`
 	// After the other methods, the whole pod.
 	Pod *Pod `protobuf:"bytes,3,opt,name=pod,proto3" json:"pod,omitempty"`
-	// Always true. A node of release 0.10 otherwise starts the containers of a new sandbox with separate calls.
+	// Unused, and kept so that its number is not reused.
 	CanStart bool `protobuf:"varint,4,opt,name=can_start,json=canStart,proto3" json:"can_start,omitempty"`
 	// After CreateContainer, the result of the start. If it is unset, StartContainer was not called.
 	Start         *StartResult `protobuf:"bytes,5,opt,name=start,proto3" json:"start,omitempty"`
