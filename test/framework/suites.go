@@ -44,7 +44,7 @@ func Suites() []Suite {
 		{Name: "install", Parallel: 6, Artifacts: helm(kubectlPlugin)},
 		{Name: "network", Parallel: 5, Artifacts: helm(kubectlPlugin, SockprobeBinary)},
 		{Name: "link", Parallel: 6, Artifacts: helm(SkewedBinary, ExampleBinary)},
-		{Name: "host", Parallel: 6, Artifacts: basic(TomboloImage, NextTomboloImage, kubectlPlugin, last)},
+		{Name: "host", Parallel: 6, Artifacts: basic(TomboloImage, NextTomboloImage, kubectlPlugin, last, releases["0.10"])},
 		{Name: "upgrade", Parallel: 5, Artifacts: helm(kubectlPlugin, pluginImages, last, releases["0.8"])},
 		{Name: "clusters", Parallel: 2, Long: true, Artifacts: basic(TomboloImage, kubectlPlugin, ControlPlaneImages, KubeProxyImage, KonnectivityImage)},
 		{Name: "pod", Parallel: 5, Artifacts: basic()},

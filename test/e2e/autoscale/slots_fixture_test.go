@@ -31,7 +31,6 @@ import (
 func (p *scaledPool) installLastRelease() {
 	args := slices.Clone(p.args)
 	args[slices.Index(args, p.release.Chart)] = p.ImportLastRelease(p.T)
-	args = append(args, "--set=profile=") // up to release 0.10, the minimal profile has no name
 	p.release.Helm("install", append(args, "--set=image.tag="+framework.ReleasedTag, "--wait", "--timeout", framework.HelmTimeout)...)
 }
 

@@ -66,7 +66,8 @@ func TestEveryLinkEnforcesTheDefaultPolicy(t *testing.T) {
 	}
 }
 
-// TestHostDeclinesTheNewDefaults sends the current binary to a host of release 0.10, which knows neither default.
+// TestHostDeclinesTheNewDefaults sends the current binary to a host of release 0.10, which knows neither default. That host is
+// outdated, and keeps its container until it has been upgraded.
 func TestHostDeclinesTheNewDefaults(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
@@ -84,6 +85,7 @@ func TestHostDeclinesTheNewDefaults(t *testing.T) {
 	node.NodeCommand = append(node.NodeCommand,
 		"--host-cert-file", node.LinkFile("node-"+other+".crt"), "--host-key-file", node.LinkFile("node-"+other+".key"))
 	framework.Must(t, node.StartHostProcess())
+	node.NodeBinary = old
 	framework.Must(t, node.StartNodeProcess())
 	framework.Must(t, node.AwaitNodeReady(t.Context()))
 	f := framework.NewFixture(t, node)
@@ -92,6 +94,8 @@ func TestHostDeclinesTheNewDefaults(t *testing.T) {
 		f.Kubectl("annotate", "--overwrite", "node", node.NodeName, upgrade.AnnotationRetry+"="+value)
 	}
 
+	node.SwitchNodeBinary(t, node.Env.Binary)
+	f.Kubectl("wait", "node", node.NodeName, "--for=condition="+string(diagnostics.ConditionHostOutdated), "--timeout", framework.HelmTimeout)
 	framework.AwaitUpgradeState(f, node.NodeName, upgrade.Disabled, "would activate the host policy "+defaultPolicyFile)
 	_, err = node.Host.Exec(t.Context(), "rm", defaultPolicyFile)
 	framework.Must(t, err)

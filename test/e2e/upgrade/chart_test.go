@@ -40,7 +40,7 @@ func TestUpgradeWithTheREADMEsValues(t *testing.T) {
 	s.requireFullProfile()
 }
 
-// TestUpgradeWithBareValues shows what the defaults of release 0.10 lack. The host stays at that release.
+// TestUpgradeWithBareValues upgrades only the cluster. The host stays at the last release.
 func TestUpgradeWithBareValues(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
@@ -49,13 +49,11 @@ func TestUpgradeWithBareValues(t *testing.T) {
 		framework.Must(t, os.WriteFile(file, []byte("pools: [{name: edge, size: 1}]\n"), 0o600))
 		return file
 	})
-	s.requireNoPolicies()
-	reuse := []string{s.Name, framework.ChartPath(), "--namespace", s.Namespace, "--reuse-values"}
-	s.RequireFailure("upgrade", reuse, "--reset-then-reuse-values")
+	s.requireFullProfile()
 	s.upgrade()
 	s.requireFullProfile()
 	s.rollBack()
-	s.requireNoPolicies()
+	s.requireFullProfile()
 }
 
 // startReleasedSite installs the release with the values file that values returns for the chart's directory.
@@ -109,24 +107,11 @@ func (s *releasedSite) changeRelease(command string, args ...string) {
 	}
 }
 
-const toCluster = "name tcp single:80 1"
-
 func (s *releasedSite) requireFullProfile() {
 	s.Helper()
 	testnet.AwaitProbe(s.worker, s.client, "name tcp on-host:80 1", "open")
-	testnet.AwaitProbe(s.host, s.open.Pod, toCluster, "remote-0")
+	testnet.AwaitProbe(s.host, s.open.Pod, "name tcp single:80 1", "remote-0")
 	testnet.RequireProbeFails(s.host, s.confined.Pod, "name tcp "+testnet.Address(testnet.ClusterIP(s.worker, "single"), 80)+" 1", "refused")
-	s.requireSameContainers()
-}
-
-func (s *releasedSite) requireNoPolicies() {
-	s.Helper()
-	testnet.AwaitProbe(s.host, s.confined.Pod, toCluster, "remote-0")
-	s.requireSameContainers()
-}
-
-func (s *releasedSite) requireSameContainers() {
-	s.Helper()
 	s.host.RequireUnchanged(s.open)
 	s.host.RequireUnchanged(s.confined)
 }
