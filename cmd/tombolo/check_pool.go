@@ -82,8 +82,8 @@ func evaluateSlot(slots []poolstore.Slot, own int) []diagnostics.Finding {
 	switch i := slices.IndexFunc(slots, func(s poolstore.Slot) bool { return s.Index == own }); {
 	case i < 0:
 		return checkPoolName.Fail(name+" has no Lease", "check the pool's size and the log of the slot's pod, which creates the Lease")
-	case slots[i].Claim != nil:
-		return checkPoolName.OK(fmt.Sprintf("%s is %s, hostname %q", name, slots[i].State(), safetext.Short(slots[i].Claim.Hostname)))
+	case !slots[i].Phase().Vacant():
+		return checkPoolName.OK(fmt.Sprintf("%s is %s, hostname %q", name, slots[i].Phase(), safetext.Short(slots[i].Claim.Hostname)))
 	case slots[i].Address == "":
 		return checkPoolName.Warn(name+" cannot be claimed, because its pod has not started", "see the log of the slot's pod")
 	}

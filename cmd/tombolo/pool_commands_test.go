@@ -306,7 +306,8 @@ func TestPoolRevocationOfAbsentHosts(t *testing.T) {
 	c.want(exitSuccess, "node burst-0 revoked", "token", "revoke", "--absent", "--yes")
 	c.awaitClaimed(0)
 
-	slots := []poolstore.Slot{{Claim: &poolstore.Claim{Token: "a"}}, {Index: 1, Claim: &poolstore.Claim{Token: "a"}, Absent: true}}
+	slots := []poolstore.Slot{{Claim: &poolstore.Claim{ID: "0", Token: "a"}}, {Index: 1, Claim: &poolstore.Claim{ID: "1", Token: "a"}}}
+	slots[1].SetReport(poolstore.Report{Claim: "1", Presence: poolstore.Absent})
 	if selected, err := (poolstore.Revocation{Absent: true}).SelectSlots(slots); err != nil || len(selected) != 1 || selected[0].Index != 1 {
 		t.Errorf("selected %+v, %v, want only the absent host", selected, err)
 	}

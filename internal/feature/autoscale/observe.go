@@ -90,9 +90,9 @@ func (s *scaler) observePool(ctx context.Context, o *decide.Observation) (_ []po
 		}
 	}
 	for _, slot := range slots {
-		c := slot.Claim
+		c, phase := slot.Claim, slot.Phase()
 		countSlot(o, s.Pool, slot)
-		if c == nil || c.ID == "" || c.Lost || c.Freed != "" {
+		if !phase.Active() || phase == poolstore.PhaseLost {
 			continue
 		}
 		name := s.machineName(c.Token)
@@ -101,14 +101,14 @@ func (s *scaler) observePool(ctx context.Context, o *decide.Observation) (_ []po
 		}
 		view := o.Members[name]
 		view.Claims = append(view.Claims, decide.Claim{
-			Slot: slot.Index, ID: c.ID, Absent: slot.Absent, Protection: slot.Protection, Machine: slot.Machine,
+			Slot: slot.Index, ID: c.ID, Absent: phase.Offline(), Protection: slot.Protection, Machine: slot.Machine,
 		})
 		view.Named = view.Named || c.Machine == name
 		// If two hosts raced for the join token, the machine's Node is that of the host whose key the token recorded. The first claim needs no
 		// matching key, because a restored claim may have a renewed one.
 		if len(view.Claims) == 1 || slices.ContainsFunc(winners[name], func(key []byte) bool { return slices.Equal(key, c.Key) }) {
-			view.Absent, view.Awaited, view.NodeName = slot.Absent, slot.Awaited, poolstore.NodeName(s.Pool, slot.Index)
-			view.WasConnected, view.Overdue = slot.Witnessed, slot.Overdue
+			view.Absent, view.Awaited, view.NodeName = phase.Offline(), slot.Awaited(), poolstore.NodeName(s.Pool, slot.Index)
+			view.WasConnected, view.Overdue = slot.Report().Witnessed, phase == poolstore.PhaseOverdue
 		}
 		o.Members[name], owners[poolstore.NodeName(s.Pool, slot.Index)] = view, name
 	}
@@ -117,10 +117,10 @@ func (s *scaler) observePool(ctx context.Context, o *decide.Observation) (_ []po
 
 // countSlot records whether a pool slot is free for a new host, and whether a local volume still refers to it.
 func countSlot(o *decide.Observation, pool string, slot poolstore.Slot) {
-	if slot.Kept() {
+	if slot.Phase() == poolstore.PhaseKept {
 		o.Kept = append(o.Kept, slot.Index)
 	}
-	if !slot.Claimable() {
+	if slot.Phase() != poolstore.PhaseFree {
 		return
 	}
 	o.FreeSlots++

@@ -115,7 +115,7 @@ func (p *scaledPool) awaitOverdue(node string) {
 	name := p.release.Name + "-tombolo-" + node
 	poll.Eventually(p.T, 2*framework.Timeout, "the end of releaseAfter for "+node, func() error {
 		lease, err := p.Client().CoordinationV1().Leases(p.release.Namespace).Get(p.Context(), name, metav1.GetOptions{})
-		if err == nil && !poolstore.ParseSlot(0, lease).Overdue {
+		if err == nil && poolstore.ParseSlot(0, lease).Phase() != poolstore.PhaseOverdue {
 			return poll.ErrNotYet
 		}
 		return err

@@ -54,7 +54,7 @@ func TestRecoveryFromACompromise(t *testing.T) {
 
 	t.Log("A forced rotation revokes the host that is offline.")
 	framework.Must(t, hosts[1].HostProcess.Stop(t.Context()))
-	p.awaitSlot(1, "to be absent", func(slot store.Slot) bool { return slot.Absent })
+	p.awaitSlot(1, "to be absent", func(slot store.Slot) bool { return slot.Report().Absent() })
 	p.mustFollow(startRotation, "kubectl", "echo y | kubectl")
 	p.requireTexts(p.mustFollow(finishRotation+" --force"), "node swell-1 revoked", "no longer holds the old key")
 	p.awaitReadyNodes(4)
@@ -95,7 +95,7 @@ func (p *compromisedPool) rotateUnderLoad(offline *framework.Node) {
 		return nil
 	})
 	framework.Must(p.T, offline.HostProcess.Stop(p.Context()))
-	p.awaitSlot(1, "to be absent", func(slot store.Slot) bool { return slot.Absent })
+	p.awaitSlot(1, "to be absent", func(slot store.Slot) bool { return slot.Report().Absent() })
 
 	p.Log("The connected hosts move, and the others keep the rotation from finishing.")
 	begin := time.Now()

@@ -84,7 +84,7 @@ func awaitSlotState(t *testing.T, f *testpool.KubectlPlugin, h *fleet.Host, stat
 	t.Helper()
 	poll.Eventually(t, framework.Timeout, "a slot that is "+state, func() error {
 		slots, err := f.Slots(t.Context())
-		if err == nil && slots[h.Slot].State() != state {
+		if err == nil && slots[h.Slot].Phase().String() != state {
 			return poll.ErrNotYet
 		}
 		return err

@@ -53,11 +53,11 @@ func (s *SlotSupply) replicasFor(free int) int {
 // countOpen returns how many slots admit a new host, and how many of those have a pod.
 func (s *SlotSupply) countOpen() (open, started int) {
 	for index := range s.Size {
-		slot := s.Leases[index]
-		if slot.Claim == nil && !slot.Withheld() {
+		phase := s.Leases[index].Phase()
+		if phase.Vacant() && !phase.Withheld() {
 			open++
 		}
-		if slot.Claimable() && index < s.Replicas {
+		if phase == poolstore.PhaseFree && index < s.Replicas {
 			started++
 		}
 	}

@@ -60,7 +60,7 @@ func (a *absence) watchHost(ctx context.Context, claim *store.Claim) {
 			return // a stopping pod closes the connection itself, which is no absence of the host
 		}
 		if result == read {
-			a.slot.publishPresence(ctx, a.presenceOf(claim, present, unpaused.overdue))
+			a.slot.publishReport(ctx, a.reportOn(claim, present, unpaused.overdue))
 		}
 		if present || wasPresent {
 			absent, nextEvent, unpaused = 0, 0, count{}
@@ -70,16 +70,16 @@ func (a *absence) watchHost(ctx context.Context, claim *store.Claim) {
 		absent += period
 		unpaused.elapsed += period
 		limit := a.releaseAfter()
-		switch gone, claimed, err := a.countAbsent(ctx, unpaused.elapsed >= limit); {
-		case err != nil, a.o.MayBePartitioned(ctx):
+		switch vote, err := a.vote(ctx, unpaused.elapsed >= limit); {
+		case err != nil, vote.Outage() == store.OutageUnknown, a.o.MayBePartitioned(ctx):
 			unpaused = count{}
 		case absent >= limit && a.isScaledDown(ctx, claim) && !a.autoscalerKeeps(ctx, claim):
 			a.freeAbsent(ctx, claim)
-		case 2*gone > claimed:
+		case vote.Outage() == store.MostAbsent:
 			unpaused = count{}
 			if absent >= max(limit, nextEvent) {
 				nextEvent = absent + eventPeriod
-				a.reportPause(gone, claimed)
+				a.reportPause(vote.Absent, vote.Absent+vote.Present)
 			}
 		case a.rollout.explainsAbsence():
 			// Otherwise a bad release would destroy one host after the other, because each freed slot lets the rollout continue.
@@ -101,14 +101,17 @@ func (a *absence) sawHost(claim *store.Claim) bool {
 	return seen
 }
 
-func (a *absence) presenceOf(claim *store.Claim, present, overdue bool) presence {
-	return presence{
-		claimID:   claim.ID,
-		absent:    !present,
-		overdue:   !present && overdue,
-		witnessed: !present && a.witnessed == claim.ID,
-		unready:   present && a.o.NodeReady() != nil,
+func (a *absence) reportOn(claim *store.Claim, present, overdue bool) store.Report {
+	report := store.Report{Claim: claim.ID, Witnessed: a.witnessed == claim.ID}
+	switch {
+	case !present && overdue:
+		report.Presence = store.Overdue
+	case !present:
+		report.Presence = store.Absent
+	case a.o.NodeReady() != nil:
+		report.Presence = store.Unready
 	}
+	return report
 }
 
 // freeIfDue returns the count with which the absence continues.
@@ -156,26 +159,23 @@ func (a *absence) freeAbsent(ctx context.Context, claim *store.Claim) {
 	}
 }
 
-// countAbsent returns the numbers of absent hosts, including this slot's, and of all hosts. Freeing a slot needs fresh data.
-func (a *absence) countAbsent(ctx context.Context, fresh bool) (absent, claimed int, err error) {
+// vote counts the pool's hosts, and this slot's as absent. Freeing a slot needs fresh data.
+func (a *absence) vote(ctx context.Context, fresh bool) (vote store.Vote, err error) {
 	watched := a.view.leasesWatched.Load()
 	slots := a.view.readSlots()
 	if fresh || !watched {
 		slots, err = a.o.Store.Slots(ctx)
-		if err != nil {
-			return 0, 0, err
-		}
 	}
 	for _, slot := range slots {
-		if slot.Claim == nil || slot.Claim.Freed != "" {
-			continue
-		}
-		claimed++
-		if slot.Absent || slot.Index == a.o.Slot {
-			absent++
+		switch phase := slot.Phase(); {
+		case !phase.Active():
+		case phase.Offline() || slot.Index == a.o.Slot:
+			vote.Absent++
+		default:
+			vote.Present++
 		}
 	}
-	return absent, claimed, nil
+	return vote, err
 }
 
 // isScaledDown reports whether cluster-autoscaler has decided to remove the machine of a claim. That explains the host's absence, so

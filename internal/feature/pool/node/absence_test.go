@@ -33,7 +33,7 @@ func TestFreeingPausesWhileMostHostsAreAbsent(t *testing.T) {
 				p.eventually("the host is disconnected", func() bool { return !m.slot.connected() })
 				// The fake clock is too fast for the pods to poll in step.
 				m.slot.takeSeen()
-				m.slot.publishPresence(t.Context(), presence{claimID: m.slot.claim().ID, absent: true})
+				m.slot.publishReport(t.Context(), store.Report{Claim: m.slot.claim().ID, Presence: store.Absent})
 			}
 			p.advance("each absent host's Node has an event", func() bool {
 				events, err := p.api.CoreV1().Events(metav1.NamespaceDefault).List(t.Context(), metav1.ListOptions{})
@@ -41,14 +41,14 @@ func TestFreeingPausesWhileMostHostsAreAbsent(t *testing.T) {
 			})
 			p.polls(40)
 			for i := range c.absent {
-				if !p.slot(i).Absent || !p.members[i].absence.paused.Load() {
+				if !p.slot(i).Report().Absent() || !p.members[i].absence.paused.Load() {
 					t.Errorf("slot %d is not paused: %+v", i, p.slot(i).Claim)
 				}
 			}
 			if p.connect(hosts[0], 0) == nil {
 				t.Fatal("the host was freed")
 			}
-			p.advance("the pause has ended", func() bool { return !p.slot(0).Absent && !p.members[0].absence.paused.Load() })
+			p.advance("the pause has ended", func() bool { return !p.slot(0).Report().Absent() && !p.members[0].absence.paused.Load() })
 			if c.absent > 1 {
 				freed := p.members[1].metrics.freed.WithLabelValues(store.ReasonAbsent)
 				p.advance("the host that stays away is freed", func() bool { return testutil.ToFloat64(freed) == 1 })
@@ -62,9 +62,9 @@ func TestOnlyAPodThatHasSeenAHostWitnessesItsAbsence(t *testing.T) {
 	conn := p.connect(p.join(0), 0)
 	<-p.members[0].conns
 	p.must(conn.Close())
-	p.advance("the absence is witnessed", func() bool { return p.slot(0).Witnessed })
+	p.advance("the absence is witnessed", func() bool { return p.slot(0).Report().Witnessed })
 	p.whileStopped(0, func() {})
-	p.advance("the new pod reports only the absence", func() bool { return p.slot(0).Absent && !p.slot(0).Witnessed })
+	p.advance("the new pod reports only the absence", func() bool { return p.slot(0).Report().Absent() && !p.slot(0).Report().Witnessed })
 }
 
 // absentAutoscaledHost returns a pool whose first host is absent. machine is the name in the claims, which a restored claim lacks.
@@ -80,7 +80,7 @@ func absentAutoscaledHost(t *testing.T, machine string) *testPool {
 	p.eventually("the host is disconnected", func() bool { return !p.members[0].slot.connected() })
 	// Without a tick of the clock, so that freeing the slot cannot precede the test's record.
 	p.members[0].slot.takeSeen()
-	p.members[0].slot.publishPresence(t.Context(), presence{claimID: p.slot(0).Claim.ID, absent: true})
+	p.members[0].slot.publishReport(t.Context(), store.Report{Claim: p.slot(0).Claim.ID, Presence: store.Absent})
 	return p
 }
 
@@ -104,7 +104,7 @@ func TestOverdueMachineIsLeftToTheAutoscaler(t *testing.T) {
 				return true
 			}))
 			p.polls(80)
-			if slot := p.slot(0); !slot.Absent || !p.exists("nodes", "", "burst-0") {
+			if slot := p.slot(0); !slot.Report().Absent() || !p.exists("nodes", "", "burst-0") {
 				t.Fatalf("the Node is gone, or the slot has the claim %+v", slot.Claim)
 			}
 			p.advance("the slot is overdue", p.isOverdue)
@@ -184,7 +184,7 @@ func TestProtectionKeepsTheSlotOfAMachineWhoseClaimWasLost(t *testing.T) {
 				}
 				if c.kept {
 					p.polls(80)
-					if !p.slot(0).Absent || !p.exists("pods", "app", "db") {
+					if !p.slot(0).Report().Absent() || !p.exists("pods", "app", "db") {
 						t.Fatalf("the pod is gone, or the slot has the claim %+v", p.slot(0).Claim)
 					}
 					protect(p, false)
@@ -195,7 +195,7 @@ func TestProtectionKeepsTheSlotOfAMachineWhoseClaimWasLost(t *testing.T) {
 					protect(p, true)
 					p.must(p.api.CoreV1().Pods("app").Delete(t.Context(), "db", metav1.DeleteOptions{}))
 					p.polls(80)
-					if !p.slot(0).Absent {
+					if !p.slot(0).Report().Absent() {
 						t.Fatalf("without pods, the slot has the claim %+v", p.slot(0).Claim)
 					}
 					protect(p, false)

@@ -69,7 +69,7 @@ func (r Removal) Run(ctx context.Context) error {
 	}
 	run := removal{Removal: r, store: state, node: node{name: r.Node, poolID: r.Pool.ID(), own: r.Client}, slot: slots[i]}
 	run.daemons = &drain.Daemons{}
-	if run.slot.Claim.Freed == "" {
+	if run.slot.Phase().Active() {
 		if err := run.check(ctx, run.slot); err != nil {
 			return err
 		}
@@ -116,12 +116,12 @@ func (r removal) evict(ctx context.Context) (remaining []string, bounded bool, _
 	if err != nil || len(remaining) > 0 {
 		return remaining, false, err
 	}
-	remaining, err = r.daemons.Step(ctx, r.node.drainer(), drain.Evict, current.Absent, r.Clock.Now())
+	remaining, err = r.daemons.Step(ctx, r.node.drainer(), drain.Evict, current.Phase().Offline(), r.Clock.Now())
 	return remaining, err == nil, err
 }
 
 func (r removal) drain(ctx context.Context) error {
-	if r.slot.Absent && r.Force && r.Timeout > 0 {
+	if r.slot.Phase().Offline() && r.Force && r.Timeout > 0 {
 		fmt.Fprintf(r.Progress, "node %s is disconnected, so its pods cannot terminate; --timeout 0s does not wait for them\n", r.Node)
 	}
 	for start, reported := r.Clock.Now(), ""; ; {

@@ -40,7 +40,7 @@ func (r removal) check(ctx context.Context, slot store.Slot) error {
 // whyPodsStay returns why a host cannot terminate its pods, as a clause about its node with the remedy, or "". node may be nil.
 func whyPodsStay(slot store.Slot, node *v1.Node) string {
 	switch {
-	case slot.Absent || drain.Readiness(node).Status == v1.ConditionUnknown: // the slot's record is stale while its pod is down
+	case slot.Phase().Offline() || drain.Readiness(node).Status == v1.ConditionUnknown: // the slot's record is stale while its pod is down
 		return "is disconnected, so its pods cannot terminate and may still run (if the machine is gone, use --force --timeout 0s)"
 	case node != nil && diagnostics.Fault(node, diagnostics.ConditionHostOutdated) != "":
 		return "has an outdated host, so its pods cannot terminate (upgrade the host, or use --force --timeout 0s)"

@@ -144,7 +144,7 @@ func (a *authorizer) checkRecord(index int, claimID string, cert *x509.Certifica
 
 // checkExpiry denies a free slot to an expired certificate. Nothing waits for that host, so an old key gains nothing by a lost record.
 func (a *authorizer) checkExpiry(slot store.Slot, cert *x509.Certificate) error {
-	if slot.Claim == nil && slot.Volume == "" && a.expired(cert) && !a.persistent() {
+	if slot.Phase().Vacant() && slot.Volume == "" && a.expired(cert) && !a.persistent() {
 		return fmt.Errorf("%w, because its certificate has expired and the slot is free: %s", errNoSlot, startOver)
 	}
 	return nil
@@ -188,12 +188,12 @@ func (a *authorizer) reclaim(ctx context.Context, claimID string, cert *x509.Cer
 			denial = recordErr
 		case !a.slot.published.Load():
 			denial = store.ErrStarting
-		case holder != nil && (!holder.Lost || holder.Freed != ""):
+		case !slot.Phase().Vacant() && slot.Phase() != store.PhaseLost:
 			denial = fmt.Errorf("%w, because another host holds it: revoke that host; %s", errNoSlot, startOver)
 		case expiryErr != nil:
 			denial = expiryErr
 		default:
-			denial, slot.Absent = nil, false
+			denial = nil
 			slot.Claim = &store.Claim{
 				Version:    store.FormatVersion,
 				ID:         claimID,

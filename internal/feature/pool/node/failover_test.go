@@ -75,7 +75,7 @@ func TestPartitionedMemberFreesNoSlot(t *testing.T) {
 	<-p.members[1].conns
 	m.partitioned.Store(true)
 	p.must(host.Close())
-	p.advance("the host is absent", func() bool { return p.slot(0).Absent })
+	p.advance("the host is absent", func() bool { return p.slot(0).Report().Absent() })
 	p.polls(40)
 	if claim := p.slot(0).Claim; claim == nil || claim.Freed != "" {
 		t.Fatalf("the claim is %+v", claim)

@@ -136,7 +136,7 @@ func (m *moves) reconcile(slot *store.Slot, last store.Move) {
 	if slot.Address == m.o.PeerAddress {
 		slot.NextCA = next
 	}
-	if slot.Claim == nil || slot.Claim.Freed != "" {
+	if !slot.Phase().Active() {
 		return
 	}
 	// A Lease that was restored or replaced must not admit a second key.

@@ -56,7 +56,7 @@ func TestPersistentPoolKeepsAnAbsentHost(t *testing.T) {
 		reads := p.reads.Load()
 		p.eventually("the slots were polled", func() bool { p.clock.Step(claimedPeriod); return p.reads.Load() > reads+2 })
 	}
-	p.eventually("the absence is published", func() bool { p.clock.Step(claimedPeriod); return p.slot(0).Absent })
+	p.eventually("the absence is published", func() bool { p.clock.Step(claimedPeriod); return p.slot(0).Report().Absent() })
 	if claim := p.slot(0).Claim; claim.Freed != "" || p.members[0].absence.paused.Load() || !p.exists("nodes", "", "burst-0") {
 		t.Errorf("the slot was freed or paused, or its Node is gone: %+v", claim)
 	}

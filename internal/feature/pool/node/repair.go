@@ -259,7 +259,7 @@ func (r *repairer) inspectFreeSlot(ctx context.Context) error {
 	}
 	r.o.Logger.Warn("The slot has a Node but no claim; reserving it for its host", "node", r.node.name)
 	return r.slot.refreshWith(ctx, func(slot *store.Slot) bool {
-		if slot.Claim != nil {
+		if !slot.Phase().Vacant() {
 			return false
 		}
 		slot.Claim = r.placeholder(r.o.Slot)

@@ -103,7 +103,8 @@ func (r *replacements) swap(ctx context.Context, wanted store.Claim, token store
 		if denial != nil {
 			return false
 		}
-		slot.Replace(successor)
+		slot.Predecessor = slot.Claim
+		slot.Claim = successor
 		return true
 	})
 	return successor, cmp.Or(err, denial)
@@ -120,7 +121,7 @@ func (r *replacements) check(target store.Replacement, slot store.Slot, volume s
 		return err
 	}
 	// The host may be reconnecting, or may not have found this pod yet.
-	if !slot.Absent || slot.Awaited && r.o.Clock.Since(r.started) < returnTimeout {
+	if !slot.Report().Absent() || slot.Awaited() && r.o.Clock.Since(r.started) < returnTimeout {
 		return errUndecided
 	}
 	return nil

@@ -69,7 +69,7 @@ func (p *testPool) awaitAbsence() {
 	p.t.Helper()
 	p.eventually("the host is absent", func() bool {
 		p.clock.Step(time.Second)
-		return p.slot(0).Absent && !p.members[0].slot.connected()
+		return p.slot(0).Report().Absent() && !p.members[0].slot.connected()
 	})
 }
 
@@ -193,7 +193,7 @@ func TestConnectedMachineIsNotReplaced(t *testing.T) {
 
 	s.oldConn = s.connect(s.old, 0)
 	<-s.members[0].conns
-	if !s.slot(0).Absent {
+	if !s.slot(0).Report().Absent() {
 		t.Fatal("the Lease already shows the return, so the test does not cover its lag")
 	}
 	s.requireRejection(token, "is connected")
@@ -235,7 +235,7 @@ func TestMachineThatHasNotFoundItsNewPodIsNotReplaced(t *testing.T) {
 	s.published()
 	requireUndecided()
 	// The Lease is written directly, because waiting for polls could also let returnTimeout pass.
-	s.members[0].slot.publishPresence(t.Context(), presence{claimID: s.slot(0).Claim.ID, absent: true})
+	s.members[0].slot.publishReport(t.Context(), store.Report{Claim: s.slot(0).Claim.ID, Presence: store.Absent})
 	requireUndecided()
 
 	s.clock.Step(returnTimeout)

@@ -90,8 +90,8 @@ func (r *rollout) readyCondition(ctx context.Context) (none v1.NodeCondition, _ 
 // begin decides whether the pod waits for its Node. It must return before the node starts.
 func (r *rollout) begin(ctx context.Context) error {
 	r.revision = os.Getenv(revisionVariable)
-	claim := r.slot.claim()
-	if claim == nil || claim.Lost || claim.Freed != "" {
+	found := r.slot.lastRead()
+	if phase := found.Phase(); !phase.Active() || phase == store.PhaseLost {
 		r.set(nil, false)
 		return nil
 	}
@@ -103,35 +103,34 @@ func (r *rollout) begin(ctx context.Context) error {
 	slots := r.view.readSlots()
 	above, below := lostNeighbors(slots, r.o.Slot)
 	err = r.slot.refreshWith(ctx, func(slot *store.Slot) bool {
-		if !slot.Claim.Active(claim.ID) {
+		if !slot.Claim.Active(found.Claim.ID) {
 			return false
 		}
-		was := slot.Awaited
-		slot.Awaited = podStart{
+		was := slot.Awaited()
+		start := podStart{
 			ready:        condition.Status,
-			absent:       slot.Absent,
-			awaited:      slot.Awaited,
-			unready:      slot.Unready,
+			absent:       slot.Phase().Offline(),
+			awaited:      was,
+			unready:      slot.Phase() == store.PhaseUnready,
 			samePod:      slot.Address == r.o.PeerAddress,
 			newRevision:  r.revision != "" && r.revision != slot.Revision,
 			neighborLost: above || below,
-		}.waits()
-		return slot.Awaited != was
+		}
+		slot.AwaitedClaim = ""
+		if start.waits() {
+			slot.AwaitedClaim = slot.Claim.ID
+		}
+		return slot.Awaited() != was
 	})
 	if err != nil {
 		return err
 	}
-	if r.awaits() {
+	if r.slot.lastRead().Awaited() {
 		r.set(errNoHandshake, true)
 	} else {
 		r.set(nil, false)
 	}
 	return nil
-}
-
-func (r *rollout) awaits() bool {
-	slot := r.slot.lastRead()
-	return slot.Awaited && slot.Claim != nil && slot.Claim.Freed == ""
 }
 
 // run waits for the Node, and then records that the pod's revision has passed.
@@ -158,7 +157,7 @@ func (r *rollout) hasPassed() bool {
 func (r *rollout) wait(ctx context.Context) {
 	lastContact := r.o.Clock.Now()
 	nextEvent := lastContact.Add(returnTimeout)
-	for r.awaits() {
+	for r.slot.lastRead().Awaited() {
 		now, connected := r.o.Clock.Now(), r.slot.connected()
 		if r.contacted.Swap(false) || connected {
 			lastContact = now
@@ -198,8 +197,8 @@ func (r *rollout) reportedReady(ctx context.Context) bool {
 // pass ends the wait in the Lease and records the pod's revision. The caller retries if it returns false.
 func (r *rollout) pass(ctx context.Context) bool {
 	return r.slot.refreshWith(ctx, func(slot *store.Slot) bool {
-		changed := slot.Awaited || slot.Revision != r.revision
-		slot.Awaited = false
+		changed := slot.Awaited() || slot.Revision != r.revision
+		slot.AwaitedClaim = ""
 		slot.Revision = r.revision
 		return changed
 	}) == nil

@@ -79,12 +79,12 @@ func (s rolloutState) blocker() error {
 func lostNeighbors(slots []store.Slot, index int) (above, below bool) {
 	upper, lower := math.MaxInt, -1
 	for _, slot := range slots {
-		switch {
-		case slot.Claim == nil || slot.Claim.Freed != "" || slot.Absent && !slot.Awaited:
+		switch phase := slot.Phase(); {
+		case !phase.Active(), phase.Offline() && !slot.Awaited():
 		case slot.Index > index && slot.Index < upper:
-			upper, above = slot.Index, slot.Absent
+			upper, above = slot.Index, phase.Offline()
 		case slot.Index < index && slot.Index > lower:
-			lower, below = slot.Index, slot.Absent
+			lower, below = slot.Index, phase.Offline()
 		}
 	}
 	return above, below

@@ -123,7 +123,7 @@ func TestOutdatedHostKeepsItsSlotAndDoesNotStopARollout(t *testing.T) {
 	p.awaitReadiness(0, nil)
 
 	p.polls(80)
-	if slot := p.slot(0); !slot.Claim.Active(claim.ID) || slot.Absent || slot.Awaited {
+	if slot := p.slot(0); !slot.Claim.Active(claim.ID) || slot.Report().Absent() || slot.Awaited() {
 		t.Errorf("beyond releaseAfter, the slot is %+v with the claim %+v", slot, slot.Claim)
 	}
 }
@@ -147,7 +147,7 @@ func TestNewPodWaitsOnlyForANodeThatWorked(t *testing.T) {
 			p.whileStopped(0, func() {
 				p.reportReadyFor(0, c.status, c.reason)
 				p.must(p.store.UpdateSlot(t.Context(), 0, func(slot *store.Slot) bool {
-					slot.Absent, slot.Awaited = c.absent, c.awaited
+					setRolloutState(slot, c.absent, c.awaited)
 					return true
 				}))
 			})
@@ -198,6 +198,17 @@ func TestBadReleaseThatStartsSlowlyStaysStopped(t *testing.T) {
 	}
 }
 
+func setRolloutState(slot *store.Slot, absent, awaited bool) {
+	slot.SetReport(store.Report{})
+	if absent {
+		slot.SetReport(store.Report{Claim: slot.Claim.ID, Presence: store.Absent})
+	}
+	slot.AwaitedClaim = ""
+	if awaited {
+		slot.AwaitedClaim = slot.Claim.ID
+	}
+}
+
 func TestLostNeighbors(t *testing.T) {
 	// A letter is a slot: free, present, absent since before the rollout, lost in it, or the pod's own (x).
 	for layout, want := range map[string][2]bool{
@@ -205,9 +216,10 @@ func TestLostNeighbors(t *testing.T) {
 	} {
 		var slots []store.Slot
 		for i, letter := range layout {
-			slot := store.Slot{Index: i, Absent: strings.ContainsRune("alx", letter), Awaited: strings.ContainsRune("lx", letter)}
+			slot := store.Slot{Index: i}
 			if letter != 'f' {
-				slot.Claim = &store.Claim{}
+				slot.Claim = &store.Claim{ID: "a"}
+				setRolloutState(&slot, strings.ContainsRune("alx", letter), strings.ContainsRune("lx", letter))
 			}
 			slots = append(slots, slot)
 		}
@@ -289,7 +301,7 @@ func (p *testPool) replace(revision string, indexes ...int) {
 func (p *testPool) loseHosts(revision string, indexes ...int) {
 	p.replace(revision, indexes...)
 	for _, index := range indexes {
-		p.advance("the host is absent", func() bool { return p.slot(index).Absent })
+		p.advance("the host is absent", func() bool { return p.slot(index).Report().Absent() })
 		p.reportReady(index, v1.ConditionFalse)
 	}
 }
@@ -320,8 +332,8 @@ func TestRolloutStopsInTheFirstBatchUntilARevisionWorks(t *testing.T) {
 				}
 				p.reportReady(index, v1.ConditionTrue)
 				p.awaitReadiness(index, nil)
-				if slot := p.slot(index); slot.Awaited || slot.Revision != "fixed" {
-					t.Errorf("slot %d: awaited = %t, revision = %q", index, slot.Awaited, slot.Revision)
+				if slot := p.slot(index); slot.Awaited() || slot.Revision != "fixed" {
+					t.Errorf("slot %d: awaited = %t, revision = %q", index, slot.Awaited(), slot.Revision)
 				}
 			}
 		})

@@ -154,7 +154,7 @@ func (p *rotatingPool) connectedHost(index int) *testHost {
 
 func (p *rotatingPool) awaitLink(index int) {
 	p.t.Helper()
-	p.eventually("the host is connected", func() bool { return p.members[index].slot.connected() && !p.slot(index).Absent })
+	p.eventually("the host is connected", func() bool { return p.members[index].slot.connected() && !p.slot(index).Report().Absent() })
 }
 
 // certificates reads the host's files, as a new process does.

@@ -138,7 +138,7 @@ func TestOfflineHostMovesWhenItReturnsWithAnExpiredCertificate(t *testing.T) {
 	p := newRotatingPool(t, 1)
 	h := p.connectedHost(0)
 	h.stop()
-	p.eventually("the host is absent", func() bool { return p.slot(0).Absent })
+	p.eventually("the host is absent", func() bool { return p.slot(0).Report().Absent() })
 	_, h.files = p.expiredHost(p.trust().CA)
 	h.files.Clock = fastClock{}
 	if out := p.rotate(); !strings.Contains(out, "burst-0 is offline") {
@@ -371,7 +371,7 @@ func TestRepeatedJoinKeepsTheSlotWithATokenOfEitherCA(t *testing.T) {
 	}
 	_, err := joinWith(p.token, p.endpoint)
 	p.must(err)
-	p.eventually("the host is absent", func() bool { return p.slot(0).Absent })
+	p.eventually("the host is absent", func() bool { return p.slot(0).Report().Absent() })
 	p.rotate()
 	requireHeld(p.newToken(store.Token{}))
 

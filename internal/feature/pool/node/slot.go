@@ -33,7 +33,8 @@ type slotState struct {
 	changed chan struct{}
 	// published is true once the slot may be claimed.
 	published atomic.Bool
-	presence  atomic.Pointer[presence]
+	// report is nil until this process has polled for the host.
+	report atomic.Pointer[store.Report]
 	// acceptor is nil until the pod accepts connections.
 	acceptor atomic.Pointer[reverse.Acceptor]
 
@@ -48,18 +49,6 @@ type slotState struct {
 	// notAfter is the latest expiry of the current claim's certificates. seen is true if its host has authenticated since the last poll.
 	notAfter time.Time
 	seen     bool
-}
-
-// presence is whether the host of a claim was absent at the last poll.
-type presence struct {
-	// witnessed is true if the absent host has been connected to this process.
-	witnessed bool
-	claimID   string
-	absent    bool
-	// overdue is true if the autoscaler may delete the absent host's machine.
-	overdue bool
-	// unready is true if the host was present, but its Node was not Ready.
-	unready bool
 }
 
 // claim returns the slot's claim as last read, or nil.
@@ -126,7 +115,7 @@ func (s *slotState) refreshWith(ctx context.Context, change func(*store.Slot) bo
 	}
 	s.last = now
 	claim := now.Claim
-	if claim == nil && s.current == nil || claim != nil && claim.Freed == "" && s.current.Active(claim.ID) {
+	if claim == nil && s.current == nil || now.Phase().Active() && s.current.Active(claim.ID) {
 		return nil
 	}
 	s.current, s.notAfter = claim, time.Time{}
@@ -148,12 +137,11 @@ func (s *slotState) reconcile(slot *store.Slot) (changed bool) {
 	if s.published.Load() {
 		slot.Address, slot.Recorder = s.o.PeerAddress, s.o.PeerAddress
 	}
-	slot.Overdue = false // the count of an earlier process has ended
-	if seen := s.presence.Load(); seen != nil {
-		slot.Absent = slot.Claim.Active(seen.claimID) && seen.absent
-		slot.Witnessed = slot.Absent && seen.witnessed
-		slot.Overdue = slot.Absent && seen.overdue
-		slot.Unready = slot.Claim.Active(seen.claimID) && seen.unready
+	if own := s.report.Load(); own != nil {
+		slot.SetReport(*own)
+	} else if inherited := slot.Report(); inherited.Presence == store.Overdue {
+		inherited.Presence = store.Absent // the count of an earlier process has ended
+		slot.SetReport(inherited)
 	}
 	s.moves.reconcile(slot, s.lastRead().Move)
 	return !reflect.DeepEqual(stored, *slot)
@@ -161,7 +149,7 @@ func (s *slotState) reconcile(slot *store.Slot) (changed bool) {
 
 // reconcileClaim restores the claim that the Lease has lost, and ends one that it should no longer have.
 func (s *slotState) reconcileClaim(slot *store.Slot) {
-	if slot.Claim != nil && slot.Claim.Freed != "" {
+	if slot.Phase() == store.PhaseFreeing {
 		s.view.remember(store.OfClaim(s.o.Slot, slot.Claim, slot.Claim.Freed))
 	}
 	if slot.Predecessor != nil {
@@ -175,18 +163,18 @@ func (s *slotState) reconcileClaim(slot *store.Slot) {
 			s.view.remember(store.OfClaim(s.o.Slot, &store.Claim{ID: other.ID, Joined: held.Joined}, store.ReasonRevoked))
 			wakeup.Send(s.view.secretDamaged)
 		}
-		slot.Claim, slot.Awaited = held, s.lastRead().Awaited
+		slot.Claim, slot.AwaitedClaim = held, s.lastRead().AwaitedClaim
 	}
 	if held != nil && slot.Claim.Active(held.ID) { // a restored Lease must neither repeat nor skip the deletion of the former pods
 		slot.Predecessor = s.lastRead().Predecessor
 	}
 	slot.Claim = s.applyRecord(slot.Claim)
-	if c := slot.Claim; c != nil && c.Freed == store.ReasonReplaced {
+	if c := slot.Claim; slot.Phase() == store.PhaseFreeing && c.Freed == store.ReasonReplaced {
 		s.o.Logger.Warn("The slot's claim has been replaced; reserving the slot for the new machine", "node", s.node.name, "hostname", c.Hostname)
 		slot.Claim = s.placeholder(s.o.Slot)
 	}
 	// A restored Lease can hold a freed claim that the record has dropped.
-	if c := slot.Claim; c != nil && c.Freed == "" && !held.Active(c.ID) && c.Joined.Before(s.view.freedClaims().Slots[s.o.Slot].Dropped) {
+	if c := slot.Claim; slot.Phase().Active() && !held.Active(c.ID) && c.Joined.Before(s.view.freedClaims().Slots[s.o.Slot].Dropped) {
 		s.o.Logger.Warn("The slot's claim is older than the record of freed claims; reserving the slot", "node", s.node.name, "hostname", c.Hostname)
 		slot.Claim = s.placeholder(s.o.Slot)
 	}
@@ -279,9 +267,9 @@ func (s *slotState) takeSeen() (seen bool) {
 	return seen
 }
 
-// publishPresence writes a change to the Lease, where the other pods count it. Every later read of the slot repeats a failed write.
-func (s *slotState) publishPresence(ctx context.Context, now presence) {
-	old := s.presence.Swap(&now)
+// publishReport writes a change to the Lease, where the other pods count it. Every later read of the slot repeats a failed write.
+func (s *slotState) publishReport(ctx context.Context, now store.Report) {
+	old := s.report.Swap(&now)
 	if old == nil || *old != now {
 		_ = s.refresh(ctx)
 	}

@@ -45,7 +45,7 @@ func (v *volumes) markFreeSlots(ctx context.Context) error {
 	}
 	for _, slot := range slots {
 		volume := found[slot.Index]
-		if volume == "" || slot.Claim != nil || slot.Volume != "" {
+		if volume == "" || !slot.Phase().Vacant() || slot.Volume != "" {
 			continue
 		}
 		if err := v.o.Store.UpdateSlot(ctx, slot.Index, setVolume(volume)); err != nil {
@@ -57,7 +57,7 @@ func (v *volumes) markFreeSlots(ctx context.Context) error {
 
 func setVolume(volume string) func(*store.Slot) bool {
 	return func(slot *store.Slot) bool {
-		if slot.Claim != nil || slot.Volume == volume {
+		if !slot.Phase().Vacant() || slot.Volume == volume {
 			return false
 		}
 		slot.Volume = volume
@@ -102,7 +102,7 @@ func (v *volumes) update(ctx context.Context) error {
 
 // report creates an event for the Node, and one for the volume's claim, whose owner sees only a Pending pod.
 func (v *volumes) report(slot store.Slot, volume *v1.PersistentVolume) {
-	if !slot.Kept() {
+	if slot.Phase() != store.PhaseKept {
 		v.reported = ""
 		return
 	}

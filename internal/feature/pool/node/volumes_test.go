@@ -107,7 +107,7 @@ func TestSlotWithABoundVolumeIsReusedOnlyWithConsent(t *testing.T) {
 	p.requireJoinAs("burst-1")
 	p.must(p.api.Tracker().Add(volumeOn("db", v1.LabelHostname, "burst-1")))
 	p.revoke(1)
-	if p.slot(1).Claimable() {
+	if p.slot(1).Phase() == store.PhaseFree {
 		t.Error("the autoscaler would count the slot as free")
 	}
 	const remedy = "lease state-1 tombolo.dev/pool-reuse=once"
@@ -139,7 +139,7 @@ func TestSlotWithABoundVolumeIsReusedOnlyWithConsent(t *testing.T) {
 
 func TestKeptSlotIsFreeOnceItsLastVolumeIsGone(t *testing.T) {
 	p := newTestPool(t, 1, volumeOn("a", v1.LabelHostname, "burst-0"), volumeOn("b", v1.LabelHostname, "burst-0")).published()
-	p.eventually("the starting pod has found a volume", func() bool { return p.slot(0).Kept() })
+	p.eventually("the starting pod has found a volume", func() bool { return p.slot(0).Phase() == store.PhaseKept })
 	for range 2 {
 		p.requireKept()
 		volume := p.slot(0).Volume
@@ -191,11 +191,11 @@ func TestFreedSlotAdmitsNoHostWhileVolumesAreUnreadable(t *testing.T) {
 	p.must(p.store.Free(t.Context(), 0, p.slot(0).Claim.ID, store.ReasonRevoked))
 	p.eventually("the slot is free, or an event names the permission", func() bool {
 		p.clock.Step(100 * time.Millisecond)
-		return p.slot(0).Claimable() || p.hasEvent(metav1.NamespaceDefault, reasonKept, "get and list persistentvolumes")
+		return p.slot(0).Phase() == store.PhaseFree || p.hasEvent(metav1.NamespaceDefault, reasonKept, "get and list persistentvolumes")
 	})
-	if p.slot(0).Claimable() {
+	if p.slot(0).Phase() == store.PhaseFree {
 		t.Fatal("the next host would get the name that a volume may require")
 	}
 	p.volumesError.Store(nil)
-	p.eventually("the slot is free", func() bool { p.clock.Step(100 * time.Millisecond); return p.slot(0).Claimable() })
+	p.eventually("the slot is free", func() bool { p.clock.Step(100 * time.Millisecond); return p.slot(0).Phase() == store.PhaseFree })
 }

@@ -121,8 +121,10 @@ func (r Rotation) revokeObstacles(ctx context.Context, next poolca.ID) error {
 	if len(obstacles) == 0 {
 		return nil
 	}
-	isBeingCleared := func(slot store.Slot) bool { return slot.Claim.Freed != "" && !r.inspectPod(ctx, slot.Index).stopped }
-	_, err = r.await(ctx, next, func(slots []store.Slot) bool { return !slices.ContainsFunc(store.ClaimedSlots(slots), isBeingCleared) })
+	isBeingCleared := func(slot store.Slot) bool {
+		return slot.Phase() == store.PhaseFreeing && !r.inspectPod(ctx, slot.Index).stopped
+	}
+	_, err = r.await(ctx, next, func(slots []store.Slot) bool { return !slices.ContainsFunc(slots, isBeingCleared) })
 	if err != nil {
 		return err
 	}

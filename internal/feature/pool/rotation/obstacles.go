@@ -29,11 +29,8 @@ func (o obstacle) String() string {
 
 // hostsOf returns the slots whose claim has not ended.
 func hostsOf(slots []store.Slot) []store.Slot {
-	return slices.DeleteFunc(store.ClaimedSlots(slots), func(slot store.Slot) bool { return slot.Claim.Freed != "" })
+	return slices.DeleteFunc(store.ClaimedSlots(slots), func(slot store.Slot) bool { return slot.Phase() == store.PhaseFreeing })
 }
-
-// isOffline reports whether the host of a claimed slot is disconnected, or has not returned to its reserved slot.
-func isOffline(slot store.Slot) bool { return slot.Absent || slot.Claim.Lost }
 
 // obstaclesIn returns the hosts that keep the rotation to the CA next from finishing.
 func obstaclesIn(slots []store.Slot, next poolca.ID) (obstacles []obstacle) {
@@ -49,7 +46,7 @@ func obstaclesIn(slots []store.Slot, next poolca.ID) (obstacles []obstacle) {
 			o.reason = "would join again at boot with an old token: repeat kubectl tombolo add --leave-on-shutdown for it, or replace the machine"
 		case move.Moved:
 			continue
-		case isOffline(slot):
+		case slot.Phase().Offline():
 			o.reason = "is offline, and moves when it returns"
 		default:
 			o.reason = "has not moved: if that lasts, read its log with kubectl tombolo status " + slot.Claim.Node
@@ -63,7 +60,7 @@ func obstaclesIn(slots []store.Slot, next poolca.ID) (obstacles []obstacle) {
 // restoredHosts returns the Node names of the claims that were restored from a certificate, and so have no record of a join.
 func restoredHosts(slots []store.Slot) (names []string) {
 	for _, slot := range hostsOf(slots) {
-		if slot.Claim.Peer == "" && !slot.Claim.Lost {
+		if slot.Claim.Peer == "" && slot.Phase() != store.PhaseLost {
 			names = append(names, slot.Claim.Node)
 		}
 	}

@@ -83,7 +83,7 @@ func (r Rotation) reportRestored(slots []store.Slot) {
 func (r Rotation) describeCost(tokens []store.Token, slots []store.Slot) string {
 	hosts, offline := hostsOf(slots), 0
 	for _, slot := range hosts {
-		if isOffline(slot) {
+		if slot.Phase().Offline() {
 			offline++
 		}
 	}

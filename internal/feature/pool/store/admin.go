@@ -75,15 +75,16 @@ func (s *Store) WriteTables(ctx context.Context, out io.Writer) error {
 	fmt.Fprintln(table, "\nNODE\tSTATE\tHOSTNAME\tADDRESS\tTOKEN\tJOINED"+labeled.format("LABELS"))
 	for _, slot := range claimed {
 		c := slot.Claim
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s%s\n", slot.nodeName(), slot.State(),
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s%s\n", slot.nodeName(), slot.Phase(),
 			cmp.Or(safetext.Short(c.Hostname), "<none>"), cmp.Or(c.Peer, "<none>"), cmp.Or(c.Token, "<none>"), c.Joined.UTC().Format(time.RFC3339),
 			labeled.format(labels.FormatLabels(c.Labels)))
 	}
 	_ = table.Flush()
 	for _, slot := range slots {
-		if slot.Claim == nil && slot.Reserved != "" {
+		switch slot.Phase() {
+		case PhaseReserved:
 			fmt.Fprintf(&text, "\nSlot %d is reserved for the machine of token %s, until that token expires or is deleted.\n", slot.Index, slot.Reserved)
-		} else if slot.Kept() {
+		case PhaseKept:
 			fmt.Fprintf(&text, "\n%s\n", s.WhyKept(slot))
 		}
 	}
@@ -106,24 +107,9 @@ func (slot Slot) nodeName() string {
 	return cmp.Or(slot.Claim.Node, fmt.Sprintf("(slot %d)", slot.Index))
 }
 
-// State describes a slot that has a claim.
-func (slot Slot) State() string {
-	switch c := slot.Claim; {
-	case c.ID == "":
-		return "unreadable"
-	case c.Freed != "":
-		return "releasing"
-	case c.Lost:
-		return "reserved"
-	case slot.Absent:
-		return "absent"
-	}
-	return "claimed"
-}
-
 // ClaimedSlots returns the slots that have a claim.
 func ClaimedSlots(slots []Slot) []Slot {
-	return slices.DeleteFunc(slices.Clone(slots), func(s Slot) bool { return s.Claim == nil })
+	return slices.DeleteFunc(slices.Clone(slots), func(s Slot) bool { return s.Phase().Vacant() })
 }
 
 // Revocation selects the hosts and tokens to revoke.
@@ -233,6 +219,7 @@ func (r Revocation) SelectSlots(slots []Slot) ([]Slot, error) {
 		slots = slices.DeleteFunc(slots, func(s Slot) bool { return !r.listed.Has(s.Claim.ID) })
 	}
 	return slices.DeleteFunc(slots, func(s Slot) bool {
-		return !r.All && (!r.Absent || !s.Absent) && !slices.Contains(r.Nodes, s.Claim.Node) && (r.Token == "" || s.Claim.Token != r.Token)
+		named := slices.Contains(r.Nodes, s.Claim.Node) || r.Token != "" && s.Claim.Token == r.Token
+		return !r.All && !named && (!r.Absent || !s.Phase().Offline())
 	}), nil
 }

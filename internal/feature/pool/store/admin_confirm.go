@@ -57,7 +57,7 @@ func writeHosts(out io.Writer, slots []Slot) {
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintln(table, "NODE\tSTATE\tHOSTNAME")
 	for _, slot := range slots {
-		fmt.Fprintf(table, "%s\t%s\t%s\n", slot.nodeName(), slot.State(), cmp.Or(safetext.Short(slot.Claim.Hostname), "<none>"))
+		fmt.Fprintf(table, "%s\t%s\t%s\n", slot.nodeName(), slot.Phase(), cmp.Or(safetext.Short(slot.Claim.Hostname), "<none>"))
 	}
 	_ = table.Flush()
 }

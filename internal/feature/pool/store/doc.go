@@ -34,7 +34,8 @@
 //     tombolo.dev/pool-on-demand, tombolo.dev/pool-join-flags and tombolo.dev/release. The last names the Helm release that may adopt a
 //     created Lease, and is also on the chart's ConfigMaps.
 //
-// A slot's Lease has these annotations below tombolo.dev/. A pod keeps but ignores those that it does not know.
+// A slot's Lease has these annotations below tombolo.dev/, from which Slot.Phase derives its state. A pod keeps but ignores those
+// that it does not know.
 //
 //   - pool-address (IP:port), and pool-claim in JSON with version "1". A slot with another version is neither claimed nor
 //     freed.

@@ -13,7 +13,7 @@ import (
 // slot may call it, and only for a slot without a Node, because a new host would inherit that Node's pods.
 func (s *Store) Park(ctx context.Context, index int) error {
 	return s.UpdateSlot(ctx, index, func(slot *Slot) bool {
-		if slot.Claim != nil || slot.Parked {
+		if !slot.Phase().Vacant() || slot.Parked {
 			return false
 		}
 		slot.Address = ""
@@ -23,7 +23,7 @@ func (s *Store) Park(ctx context.Context, index int) error {
 }
 
 // Dormant reports whether a slot is parked, and nothing has requested its pod yet.
-func (slot Slot) Dormant() bool { return slot.Parked && slot.Claim == nil }
+func (slot Slot) Dormant() bool { return slot.Parked && slot.Phase().Vacant() }
 
 // joinBatch is the number of slots over which the joins of a burst spread if a high slot would keep the pods of all lower ones.
 const joinBatch = 8
@@ -35,7 +35,7 @@ func sortByBatch(slots []Slot) {
 
 // lowestParked returns the parked slot that a new host gets. It is the lowest one, because a StatefulSet also runs all lower ordinals.
 func lowestParked(slots []Slot) (_ Slot, ok bool) {
-	parked := slices.DeleteFunc(slices.Clone(slots), func(slot Slot) bool { return !slot.Dormant() || slot.Withheld() })
+	parked := slices.DeleteFunc(slices.Clone(slots), func(slot Slot) bool { return slot.Phase() != PhaseParked })
 	if len(parked) == 0 {
 		return Slot{}, false
 	}

@@ -61,16 +61,13 @@ func parseMachine(text string, claim *Claim) MachineRecord {
 	return record.MachineRecord
 }
 
-// formatProtection adds the autoscaler's records of a claimed slot to annotations. Their types always encode.
+// formatProtection writes the autoscaler's records to annotations. Their types always encode.
 func (s Slot) formatProtection(annotations map[string]string) {
-	if s.Absent && s.Protection != ProtectionUnknown {
-		text, _ := json.Marshal(protectionRecord{Version: FormatVersion, Claim: s.Claim.ID, Protection: s.Protection})
-		annotations[annotationProtection] = string(text)
-	}
-	if s.Machine != (MachineRecord{}) {
-		text, _ := json.Marshal(machineRecord{Version: FormatVersion, MachineRecord: s.Machine})
-		annotations[annotationMachine] = string(text)
-	}
+	report := s.Report()
+	protection, _ := json.Marshal(protectionRecord{Version: FormatVersion, Claim: report.Claim, Protection: s.Protection})
+	setIf(annotations, report.Absent() && s.Protection != ProtectionUnknown, annotationProtection, string(protection))
+	machine, _ := json.Marshal(machineRecord{Version: FormatVersion, MachineRecord: s.Machine})
+	setIf(annotations, s.Claim != nil && s.Machine != (MachineRecord{}), annotationMachine, string(machine))
 }
 
 // RecordMachine sets Slot.Machine, and marks the slot of an absent host as Protected. It does nothing if the claim has ended.

@@ -44,7 +44,7 @@ type Replacement struct {
 
 // ActiveID returns the ID of the slot's claim, or "" if it has none or that has been freed.
 func (slot Slot) ActiveID() string {
-	if slot.Claim == nil || slot.Claim.Freed != "" {
+	if !slot.Phase().Active() {
 		return ""
 	}
 	return slot.Claim.ID
@@ -86,8 +86,8 @@ type Occupant struct {
 
 // Check returns why r may not take the slot from its occupant.
 func (r Replacement) Check(o Occupant) error {
-	if claim := o.Slot.Claim; claim != nil && claim.Freed == "" {
-		switch {
+	if o.Slot.Phase().Active() {
+		switch claim := o.Slot.Claim; {
 		case claim.Machine != "" || o.Slot.Machine != (MachineRecord{}) || o.Autoscaled && !claim.JoinedManually(o.Tokens):
 			return fmt.Errorf("%w: the machine of node %s may belong to the pool's autoscaler, which replaces it by itself", ErrBadRequest, r.Node)
 		case claim.ProviderID != "":
@@ -148,13 +148,6 @@ func Succeeds(claimID, formerID string) bool {
 func (c *Claim) IsStrangerTo(recordedID string) bool {
 	related := c.ID == recordedID || Succeeds(c.ID, recordedID) || Succeeds(recordedID, c.ID)
 	return c.Peer == "" && recordedID != "" && !related
-}
-
-// Replace gives a claimed slot to successor, and drops what the slot states about the former host.
-func (slot *Slot) Replace(successor *Claim) {
-	slot.Predecessor = slot.Claim
-	slot.Claim = successor
-	slot.Absent, slot.Witnessed, slot.Unready, slot.Overdue, slot.Awaited = false, false, false, false, false
 }
 
 // parsePredecessor ignores a record of another version, and one that is left from an earlier claim.

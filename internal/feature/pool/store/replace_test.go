@@ -15,7 +15,10 @@ import (
 )
 
 func TestWhichOccupantCanBeReplaced(t *testing.T) {
-	claimed := func(claim Claim) Slot { return Slot{Claim: &claim} }
+	claimed := func(claim Claim) Slot {
+		claim.ID = "a"
+		return Slot{Claim: &claim}
+	}
 	manual, restored := Claim{Peer: "192.0.2.1:1"}, Claim{Token: "t"}
 	for name, c := range map[string]struct {
 		occupant Occupant

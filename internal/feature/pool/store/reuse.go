@@ -14,21 +14,10 @@ const (
 	reuseAlways = "always"
 )
 
-// Kept reports whether a free slot admits no new host, because that host would get a former host's volume without its data.
-func (slot Slot) Kept() bool {
-	return slot.Claim == nil && slot.Volume != "" && slot.Reuse != reuseOnce && slot.Reuse != reuseAlways
-}
-
-// Withheld reports whether a free slot is kept, or reserved for the machine of one token.
-func (slot Slot) Withheld() bool { return slot.Kept() || slot.Claim == nil && slot.Reserved != "" }
-
-// Claimable reports whether a new host can get the slot.
-func (slot Slot) Claimable() bool { return slot.Claim == nil && slot.Address != "" && !slot.Withheld() }
-
 // AllowReuse gives a kept slot to the next host that joins.
 func (s *Store) AllowReuse(ctx context.Context, index int) error {
 	return s.UpdateSlot(ctx, index, func(slot *Slot) bool {
-		if !slot.Kept() {
+		if slot.Phase() != PhaseKept {
 			return false
 		}
 		slot.Reuse = reuseOnce

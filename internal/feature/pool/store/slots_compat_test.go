@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-cmp/cmp/cmpopts"
 	coordinationv1 "k8s.io/api/coordination/v1"
 )
 
@@ -25,13 +24,12 @@ func TestRelease05SlotKeepsEveryField(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := Slot{
-		Address:   "192.0.2.1:8471",
-		Recorder:  "192.0.2.1:8471",
-		Absent:    true,
-		Witnessed: true,
-		Awaited:   true,
-		Revision:  "edge-6d4cf56db6",
-		Reuse:     reuseAlways,
+		Address:      "192.0.2.1:8471",
+		Recorder:     "192.0.2.1:8471",
+		report:       Report{Claim: "claim-token", Presence: Absent, Witnessed: true},
+		AwaitedClaim: "claim-token",
+		Revision:     "edge-6d4cf56db6",
+		Reuse:        reuseAlways,
 		Claim: &Claim{
 			Version:    FormatVersion,
 			ID:         "claim-token",
@@ -47,7 +45,7 @@ func TestRelease05SlotKeepsEveryField(t *testing.T) {
 			Machine:    "machine",
 		},
 	}
-	if diff := cmp.Diff(want, ParseSlot(0, lease), cmpopts.IgnoreUnexported(Slot{})); diff != "" {
+	if diff := cmp.Diff(want, ParseSlot(0, lease).WithoutLease(), cmp.AllowUnexported(Slot{})); diff != "" {
 		t.Errorf("slot (-want +got):\n%s", diff)
 	}
 }

@@ -41,7 +41,7 @@ func (s *Store) bindReplacement(ctx context.Context, r Replacement, secret *v1.S
 	return r, r.Check(Occupant{
 		Slot: slot,
 		// The Node shows a lost link sooner than the Lease does, and also while the slot's pod is down.
-		Connected:  r.Claim != "" && !slot.Claim.Lost && !slot.Absent && drain.Readiness(node).Status != v1.ConditionUnknown,
+		Connected:  slot.Phase().Active() && !slot.Phase().Offline() && drain.Readiness(node).Status != v1.ConditionUnknown,
 		Volume:     volumes[index],
 		Autoscaled: IsAutoscaled(secret),
 		Tokens:     TokensOf(secret),
@@ -66,14 +66,14 @@ func (s *Store) ClaimReserved(ctx context.Context, r Replacement, claim Claim) (
 
 // checkFree returns nil if claim may take the slot, or already holds it.
 func (r Replacement) checkFree(slot Slot, claim *Claim) error {
-	switch {
+	switch phase := slot.Phase(); {
 	case slot.Claim.HeldBy(claim.Key):
 		return checkRepeated(slot.Claim, claim)
-	case slot.Claim == nil && slot.Address == "" && !slot.Parked:
+	case phase.Vacant() && slot.Address == "" && !slot.Parked:
 		return ErrStarting
-	case slot.Claim == nil:
+	case phase.Vacant():
 		return r.Check(Occupant{Slot: slot, Volume: slot.Volume})
-	case slot.Claim.Freed != "":
+	case phase == PhaseFreeing:
 		return ErrFreeing
 	}
 	return r.ErrChanged()

@@ -32,14 +32,6 @@ import (
 const (
 	annotationAddress = "tombolo.dev/pool-address"
 	annotationClaim   = "tombolo.dev/pool-claim"
-	// annotationAbsent holds the ID of a claim whose host is disconnected.
-	annotationAbsent = "tombolo.dev/pool-absent"
-	// annotationWitnessed repeats annotationAbsent if the host has been connected to the slot's current pod.
-	annotationWitnessed = "tombolo.dev/pool-witnessed"
-	// annotationUnready repeats the address of a pod whose host is connected, but whose Node is not Ready. A new address voids the record.
-	annotationUnready = "tombolo.dev/pool-unready"
-	// annotationOverdue repeats the address of a pod whose host has been absent for releaseAfter. A new address voids it too.
-	annotationOverdue = "tombolo.dev/pool-overdue"
 	// annotationRecorder repeats the address of a pod that records the claims that it frees. A Lease from release 0.2 lacks it.
 	annotationRecorder = "tombolo.dev/pool-recorder"
 	// annotationVolume names a PersistentVolume for which a free slot is kept.
@@ -75,7 +67,7 @@ var (
 	ErrFreeing = errors.New("the pool has no free slot until it has removed the Node of a former host")
 )
 
-// Slot is one node name of a pool.
+// Slot is one node name of a pool. Its Phase is its state. What it records about a host names that host's claim, and so ends with it.
 type Slot struct {
 	Index int
 	// Address is where the slot's pod accepts connections from the other pods. It is empty until the pod has run.
@@ -88,19 +80,11 @@ type Slot struct {
 	Predecessor *Claim
 	// Reserved is the ID of a token that names the free slot. Only Store.Read sets it.
 	Reserved string
-	// Absent is true if the slot's pod last found the host of an active claim disconnected.
-	Absent bool
-	// Witnessed is true if the absent host has been connected to the slot's current pod, which rules out a restored copy of the cluster.
-	Witnessed bool
-	// Unready is true if the slot's pod last found the host connected, but the Node not Ready.
-	Unready bool
-	// Overdue is true if the slot's pod would have freed the absent host's slot by now, but leaves that to the autoscaler.
-	Overdue bool
 	// Protection is the autoscaler's record for an absent host, and Machine its record for the machine of the active claim.
 	Protection Protection
 	Machine    MachineRecord
-	// Awaited is true if AnnotationAwaited names the active claim.
-	Awaited bool
+	// AwaitedClaim is the value of AnnotationAwaited. See Awaited.
+	AwaitedClaim string
 	// Revision is the value of annotationRevision.
 	Revision string
 	// Recorder is the value of annotationRecorder.
@@ -111,10 +95,12 @@ type Slot struct {
 	NextCA poolca.ID
 	Move   Move
 
-	lease *coordinationv1.Lease
-	// unreadable is set if the claim is damaged or has a newer format. Such a slot is neither claimed nor freed.
-	unreadable error
+	report Report
+	lease  *coordinationv1.Lease
 }
+
+// Awaited reports whether a new pod waits for the Node of the active claim, as in a rollout.
+func (slot Slot) Awaited() bool { return slot.Phase().Active() && slot.AwaitedClaim == slot.Claim.ID }
 
 // Claim is a host's hold on a slot.
 type Claim struct {
@@ -194,17 +180,13 @@ func ParseSlot(index int, lease *coordinationv1.Lease) Slot {
 	slot.Claim = &Claim{}
 	if err := json.Unmarshal([]byte(text), slot.Claim); err != nil || slot.Claim.Version != FormatVersion || slot.Claim.ID == "" {
 		slot.Claim = &Claim{}
-		slot.unreadable = fmt.Errorf("the annotation %s of the Lease %s is damaged or was written by a newer release: upgrade Tombolo, or remove the annotation: %w",
-			annotationClaim, lease.Name, errdefs.ErrFailedPrecondition)
+		return slot
 	}
-	slot.Absent = slot.unreadable == nil && slot.Claim.Active(lease.Annotations[annotationAbsent])
-	slot.Witnessed = slot.Absent && slot.Claim.Active(lease.Annotations[annotationWitnessed])
-	slot.Unready = slot.Address != "" && slot.Address == lease.Annotations[annotationUnready]
-	slot.Awaited = slot.unreadable == nil && slot.Claim.Active(lease.Annotations[AnnotationAwaited])
+	slot.parseReport(lease.Annotations)
+	slot.AwaitedClaim = lease.Annotations[AnnotationAwaited]
 	slot.Machine = parseMachine(lease.Annotations[annotationMachine], slot.Claim)
 	slot.Predecessor = parsePredecessor(lease.Annotations[annotationPredecessor], slot.Claim)
-	if slot.Absent {
-		slot.Overdue = slot.Address != "" && slot.Address == lease.Annotations[annotationOverdue]
+	if slot.Report().Absent() {
 		slot.Protection = parseProtection(lease.Annotations[annotationProtection], slot.Claim)
 	}
 	return slot
@@ -248,8 +230,13 @@ func (s *Store) Slot(ctx context.Context, index int) (Slot, error) {
 		return Slot{}, err
 	}
 	for _, slot := range slots {
-		if slot.Index == index {
-			return slot, slot.unreadable
+		switch {
+		case slot.Index != index:
+		case slot.Phase() == PhaseUnknown:
+			return slot, fmt.Errorf("the annotation %s of the Lease %s is damaged or was written by a newer release: "+
+				"upgrade Tombolo, or remove the annotation: %w", annotationClaim, name, errdefs.ErrFailedPrecondition)
+		default:
+			return slot, nil
 		}
 	}
 	return Slot{}, s.ErrNoLease(index)
@@ -275,19 +262,12 @@ func (s *Store) write(ctx context.Context, slot Slot) error {
 	if slot.Revision != "" {
 		lease.Annotations[annotationRevision] = slot.Revision
 	}
-	for _, key := range []string{
-		annotationClaim, annotationAbsent, annotationWitnessed, annotationUnready, annotationOverdue, annotationProtection, annotationMachine,
-		AnnotationAwaited, annotationVolume,
-	} {
-		delete(lease.Annotations, key)
-	}
-	if slot.Claim == nil && slot.Volume != "" {
-		lease.Annotations[annotationVolume] = slot.Volume
-	}
-	lease.Annotations[annotationReuse] = slot.Reuse
-	if slot.Reuse == "" {
-		delete(lease.Annotations, annotationReuse)
-	}
+	delete(lease.Annotations, annotationClaim)
+	setIf(lease.Annotations, slot.Phase().Vacant() && slot.Volume != "", annotationVolume, slot.Volume)
+	setIf(lease.Annotations, slot.Reuse != "", annotationReuse, slot.Reuse)
+	setIf(lease.Annotations, slot.Awaited(), AnnotationAwaited, slot.AwaitedClaim)
+	slot.formatReport(lease.Annotations)
+	slot.formatProtection(lease.Annotations)
 	slot.formatRotation(lease.Annotations)
 	slot.formatPredecessor(lease.Annotations)
 	lease.Spec.HolderIdentity = nil
@@ -297,28 +277,20 @@ func (s *Store) write(ctx context.Context, slot Slot) error {
 			return fmt.Errorf("encoding a claim: %w", err)
 		}
 		lease.Annotations[annotationClaim] = string(text)
-		if slot.Absent {
-			lease.Annotations[annotationAbsent] = slot.Claim.ID
-		}
-		if slot.Witnessed {
-			lease.Annotations[annotationWitnessed] = slot.Claim.ID
-		}
-		if slot.Unready {
-			lease.Annotations[annotationUnready] = slot.Address
-		}
-		if slot.Overdue {
-			lease.Annotations[annotationOverdue] = slot.Address
-		}
-		slot.formatProtection(lease.Annotations)
-		if slot.Awaited {
-			lease.Annotations[AnnotationAwaited] = slot.Claim.ID
-		}
 		lease.Spec.HolderIdentity = new(cmp.Or(slot.Claim.Hostname, slot.Claim.Peer)) // for kubectl get leases
 	}
 	if _, err := s.client.CoordinationV1().Leases(lease.Namespace).Update(ctx, lease, metav1.UpdateOptions{}); err != nil {
 		return fmt.Errorf("updating the Lease %s: %w", lease.Name, apierr.Classify(err))
 	}
 	return nil
+}
+
+// setIf sets an annotation if wanted, and otherwise deletes it.
+func setIf(annotations map[string]string, wanted bool, key, value string) {
+	delete(annotations, key)
+	if wanted {
+		annotations[key] = value
+	}
 }
 
 // UpdateSlot applies change to a slot, and writes it if change returns true. A conflict repeats the call.
@@ -363,9 +335,9 @@ func (s *Store) Claim(ctx context.Context, pool string, claim Claim, down func(S
 			return err
 		}
 		// A slot that has a volume and consent comes first, because pods wait for it. One without a working pod is the last resort.
-		i := slices.IndexFunc(slots, func(s Slot) bool { return s.Claimable() && s.Volume != "" && !down(s) })
+		i := slices.IndexFunc(slots, func(s Slot) bool { return s.Phase() == PhaseFree && s.Volume != "" && !down(s) })
 		if i < 0 {
-			i = slices.IndexFunc(slots, func(s Slot) bool { return s.Claimable() && !down(s) })
+			i = slices.IndexFunc(slots, func(s Slot) bool { return s.Phase() == PhaseFree && !down(s) })
 		}
 		if i >= 0 {
 			slot = slots[i]
@@ -433,34 +405,37 @@ func shuffleForKey(slots []Slot, key []byte) {
 	random.Shuffle(len(slots), func(i, j int) { slots[i], slots[j] = slots[j], slots[i] })
 }
 
-// chooseSlot returns the slot that key holds, or else the first claimable one, or else the lowest parked one.
+// chooseSlot returns the slot that key holds, or else the first free one, or else the lowest parked one.
 func chooseSlot(slots []Slot, size int, key []byte) (Slot, error) {
 	if i := slices.IndexFunc(slots, func(slot Slot) bool { return slot.Claim.HeldBy(key) }); i >= 0 {
 		return slots[i], nil
 	}
-	if i := slices.IndexFunc(slots, Slot.Claimable); i >= 0 {
+	if i := slices.IndexFunc(slots, inPhase(PhaseFree)); i >= 0 {
 		return slots[i], nil
 	}
 	if parked, ok := lowestParked(slots); ok {
 		return parked, nil
 	}
 	exhausted := fmt.Errorf("%w: all %d slots are claimed; raise the pool's size, or wait until a host leaves", ErrFull, len(slots))
-	if slices.ContainsFunc(slots, Slot.Withheld) {
+	if slices.ContainsFunc(slots, inPhase(PhaseKept, PhaseReserved)) {
 		exhausted = fmt.Errorf("%w: its free slots are kept for the volumes of former hosts, or for replacements: see tombolo token list", ErrFull)
 	}
 	if size != unknownSize && len(slots) < size { // under Argo CD, a slot has no Lease at first
 		exhausted = ErrStarting
 	}
 	for _, slot := range slots {
-		switch {
-		case slot.Withheld():
-		case slot.Claim == nil:
+		switch slot.Phase() {
+		case PhaseStarting:
 			exhausted = ErrStarting
-		case slot.Claim.Freed != "":
+		case PhaseFreeing:
 			exhausted = ErrFreeing
 		}
 	}
 	return Slot{}, exhausted
+}
+
+func inPhase(phases ...Phase) func(Slot) bool {
+	return func(slot Slot) bool { return slices.Contains(phases, slot.Phase()) }
 }
 
 // Clear removes a freed claim from its slot, and sets Slot.Volume.
