@@ -14,6 +14,13 @@ import (
 	"github.com/containerd/errdefs/pkg/errgrpc"
 )
 
+const (
+	// runtimePrefix begins containerd's own messages, and none of gRPC's.
+	runtimePrefix = "failed to "
+	// runtimeLost crosses the link in an error's message, so it must not change.
+	runtimeLost = "containerd closed the connection during the call"
+)
+
 // classify converts an RPC error to an errdefs class. It separates three cases that look alike on the wire: a done ctx yields
 // the context's error, the RPC's own timeout yields DeadlineExceeded, and any other cancellation (a closed connection, a lost
 // proxy) yields Unavailable. An Unavailable response from the runtime itself, about a snapshotter or registry for example, is a
@@ -24,7 +31,7 @@ func classify(ctx context.Context, err error, timeout time.Duration) error {
 	}
 	err = errgrpc.ToNative(err)
 	switch {
-	case errdefs.IsUnavailable(err) && strings.HasPrefix(err.Error(), "failed to "): // containerd uses this prefix; gRPC never does
+	case errdefs.IsUnavailable(err) && strings.HasPrefix(err.Error(), runtimePrefix):
 		return errors.New(err.Error())
 	case !errdefs.IsCanceled(err) && !errdefs.IsDeadlineExceeded(err):
 		return err
@@ -54,6 +61,22 @@ func fromTransport(message string) bool {
 // inspect the pod again or retry an idempotent call.
 func OutcomeUnknown(err error) bool {
 	return errdefs.IsUnavailable(err) || errdefs.IsDeadlineExceeded(err) || errdefs.IsCanceled(err)
+}
+
+// MarkRuntimeLost returns the gRPC error of a call that was sent directly to the runtime, with a mark for RuntimeLost if the
+// connection broke.
+func MarkRuntimeLost(err error) error {
+	native := errgrpc.ToNative(err)
+	if !errdefs.IsUnavailable(native) || strings.HasPrefix(native.Error(), runtimePrefix) {
+		return err
+	}
+	return errgrpc.ToGRPC(fmt.Errorf("%s: %w", runtimeLost, native))
+}
+
+// RuntimeLost reports whether the host lost its connection to the runtime during a call. The outcome is unknown, but unlike after a
+// failure of the link, the call is no longer in flight.
+func RuntimeLost(err error) bool {
+	return errdefs.IsUnavailable(err) && strings.Contains(err.Error(), runtimeLost)
 }
 
 func ignoreNotFound(err error) error {

@@ -25,6 +25,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
 	hostsettings "github.com/tombolo-dev/tombolo/internal/hostd/settings"
+	"github.com/tombolo-dev/tombolo/internal/hostd/watchdog"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/rootmount"
 	"github.com/tombolo-dev/tombolo/internal/util/logtail"
@@ -97,6 +98,7 @@ type Stack struct {
 	conn      *grpc.ClientConn
 	runtime   *cri.Client
 	holder    *connholder.Holder
+	starts    *watchdog.StartGate
 	rootMount *rootmount.Mount // nil without Settings.Plugins
 	machine   *local.Host      // nil with Options.Inspect
 
@@ -132,7 +134,7 @@ func Open(ctx context.Context, o Options) (*Stack, error) {
 		Clock:    o.Clock,
 		Logger:   o.Logger,
 	})
-	s := &Stack{CRI: conn, Link: containerd, options: o, conn: conn, holder: holder}
+	s := &Stack{CRI: conn, Link: containerd, options: o, conn: conn, holder: holder, starts: watchdog.NewStartGate()}
 	s.runtime = cri.NewClient(conn, cri.ClientOptions{Observer: o.CRIObserver, Clock: o.Clock})
 	if o.Settings.Plugins {
 		s.rootMount = &rootmount.Mount{Dir: filepath.Clean(o.RootDir)}

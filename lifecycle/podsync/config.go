@@ -251,11 +251,22 @@ func (b *configBuilder) restartNumber(ctx context.Context, c *v1.Container, newe
 	logs := ptr.Deref(b.ahead.loggedRestarts, 0)
 	if b.ahead.loggedRestarts == nil && logsNeeded(newest, published) {
 		var err error
-		if logs, err = b.opts.Logs.RestartCount(ctx, b.hostPod(), c.Name); err != nil {
-			return 0, fmt.Errorf("listing log files of container %q: %w", c.Name, err)
+		if logs, err = b.loggedRestarts(ctx, c); err != nil {
+			return 0, err
 		}
 	}
 	return restartNumber(newest, published, logs), nil
+}
+
+// loggedRestarts returns the lowest restart count above those of the container's log files.
+func (b *configBuilder) loggedRestarts(ctx context.Context, c *v1.Container) (int32, error) {
+	ctx, cancel := context.WithTimeout(ctx, hostTimeout)
+	defer cancel()
+	n, err := b.opts.Logs.RestartCount(ctx, b.hostPod(), c.Name)
+	if err != nil {
+		return 0, fmt.Errorf("listing log files of container %q: %w", c.Name, err)
+	}
+	return n, nil
 }
 
 // imageUser returns the image's status if runAsUser is unset. The image's user must be passed explicitly: the runtime's default

@@ -8,7 +8,7 @@
 //	    ─► in-place resize ─► pending postStart hooks ─► ephemeral ─► init and sidecar ─► regular containers
 //
 // A failed step aborts the sync, but a failed container start blocks other starts only for a non-sidecar init container.
-// Between syncs the Syncer keeps only waiting reasons, crash-loop backoff, postStart results, interrupted containers,
+// Between syncs the Syncer keeps only waiting reasons, crash-loop backoff, postStart results, interrupted containers and starts,
 // applied cgroup settings and, for a few seconds, prefetched results. Each sync starts from the runtime's state, so it sees the effect
 // of a call whose response was lost. A hook with no cached result is requested again; the host runs it once and records the result.
 //
@@ -17,6 +17,9 @@
 //
 // starter.createAndStart starts one container. Its first instance goes to the host in one call, batch.Calls.CreateAndStart. If the result
 // shows that the host has omitted the start, and for a restart, starter.startCreated follows with a separate StartContainer.
+//
+// A later sync starts a container that is still created, unless it has a log file. That start is in flight, or containerd has died during
+// it and the command may have run. Once it cannot be in flight, a new instance replaces the container, with any restart policy.
 //
 // A limiter bounds how many new pods create their sandbox or first containers concurrently. Pods that ran before bypass it.
 //
@@ -46,6 +49,8 @@
 //     backs off a restart that the stopping sandbox breaks. Tombolo sees each exit immediately.
 //   - When a Tombolo process is killed during a container start, the start continues, because the container is healthy. With a kubelet,
 //     containerd kills the container, which counts as a restart.
+//   - When containerd dies during a container start, the kubelet replaces the container at once. Tombolo does so only if the host's
+//     report of that arrives, and otherwise after two minutes, because a start outlives the link and the node process.
 //   - When the node process dies between container start and postStart, the kubelet may skip the hook. Tombolo runs the hook after the
 //     restart. The pod spec requires the hook.
 //   - Tombolo recovers the allocated and actuated resources of a resized container from allocatedResources and resources in the status,

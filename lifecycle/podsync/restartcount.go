@@ -11,7 +11,7 @@ import (
 )
 
 // restartNumber returns the restart count for a container's next instance. The count never decreases, even if the runtime lost
-// containers, and never collides with an existing log file. An instance that was created but never started passes on its count.
+// containers, and never collides with an existing log file. An instance whose start never began has no log file, and passes on its count.
 //
 // newest is the newest instance or nil, published is the count in the API status, and logs is the result of Logs.RestartCount
 // (it may be zero unless logsNeeded).
@@ -27,9 +27,9 @@ func restartNumber(newest *cri.ContainerStatus, published, logs int32) int32 {
 	}
 }
 
-// logsNeeded reports whether the runtime may have lost instances, so that the log files must be checked.
+// logsNeeded reports whether the runtime may have lost instances or a start, so that the log files must be checked.
 func logsNeeded(newest *cri.ContainerStatus, published int32) bool {
-	return newest == nil || newest.RestartCount < published
+	return newest == nil || newest.State == cri.ContainerCreated || newest.RestartCount < published
 }
 
 // publishedRestarts returns the container's highest restart count in the API status and the cached status, or 0.

@@ -41,15 +41,24 @@ func (s *starter) start(ctx context.Context, c *v1.Container) error {
 	if newest != nil && newest.State == cri.ContainerCreated && s.syncer.loops.startRequested(s.pod.UID, c.Name, newest.ID) {
 		ended = nil // this start already waited out its backoff and was counted
 	}
+	begun, err := s.startBegun(ctx, c, newest)
+	if err != nil {
+		return s.failed(ctx, c, reasonConfig, timeoutAsUnavailable(err))
+	}
 	if adoptable(c, newest, s.sandboxID) {
-		s.syncer.loops.tried(s.pod, c, ended)
-		if err := s.adopt(ctx, c, newest.ID); err != nil {
+		if !begun {
+			s.syncer.loops.tried(s.pod, c, ended)
+			return s.adopt(ctx, c, newest.ID)
+		}
+		if err := s.awaitBegunStart(ctx, newest.ID); err != nil {
 			return err
 		}
-		return s.postStart(ctx, c, justStarted(c, newest.ID, s.sandboxID))
 	}
 	if err := s.crashLoop(c, ended); err != nil {
 		return err
+	}
+	if begun {
+		s.containerEvent(c, v1.EventTypeWarning, reasonStartInterrupted, messageStartInterrupted)
 	}
 	s.syncer.metrics.started.WithLabelValues(kind.MetricLabel()).Inc()
 	id, err := s.createAndStart(ctx, c, newest)
@@ -98,7 +107,7 @@ func (s *starter) createAndStart(ctx context.Context, c *v1.Container, newest *c
 	switch {
 	case created.StartCalled:
 		s.recordAttempt(c, id)
-		err = s.recordResult(c, created.Inspection, created.StartErr)
+		err = s.recordResult(c, id, created.Inspection, created.StartErr)
 	case ctx.Err() != nil:
 		s.syncer.unstarted.Set(s.pod.UID, id)
 		return "", ctx.Err()
@@ -115,8 +124,8 @@ func (s *starter) createAndStart(ctx context.Context, c *v1.Container, newest *c
 	return id, nil
 }
 
-// adopt starts a container that was created but not started because the node process or the link failed in between. A failed
-// start causes no event: the interrupted start may have completed on the host, which the next relist shows.
+// adopt starts a container that was created but not started because the node process or the link failed in between, and runs its hook.
+// A failed start causes no event: the interrupted start may have completed on the host, which the next relist shows.
 func (s *starter) adopt(ctx context.Context, c *v1.Container, id string) error {
 	if cri.NeedsHostsFile(s.pod, c, s.ips) { // the write that accompanied the creation may have failed
 		if _, err := s.config.writeHostsFile(ctx, c); err != nil {
@@ -126,7 +135,7 @@ func (s *starter) adopt(ctx context.Context, c *v1.Container, id string) error {
 	if err := s.startCreated(ctx, c, id); err != nil {
 		return fmt.Errorf("starting previously created container %q: %w", c.Name, err)
 	}
-	return nil
+	return s.postStart(ctx, c, justStarted(c, id, s.sandboxID))
 }
 
 // startCreated starts a container. It ignores cancellation, so that a subsequent termination sees the container running.
@@ -139,7 +148,7 @@ func (s *starter) startCreated(ctx context.Context, c *v1.Container, id string) 
 	} else {
 		err = s.opts.Runtime.StartContainer(ctx, id)
 	}
-	return s.recordResult(c, inspection, err)
+	return s.recordResult(c, id, inspection, err)
 }
 
 // recordAttempt records that StartContainer is called, whatever its result.
@@ -150,7 +159,10 @@ func (s *starter) recordAttempt(c *v1.Container, id string) {
 }
 
 // recordResult records the result of StartContainer and the inspection after it, which may be nil. It returns err.
-func (s *starter) recordResult(c *v1.Container, inspection *batch.Inspection, err error) error {
+func (s *starter) recordResult(c *v1.Container, id string, inspection *batch.Inspection, err error) error {
+	if cri.RuntimeLost(err) {
+		s.syncer.startEnds.Set(s.pod.UID, id, s.opts.Clock.Now())
+	}
 	if err != nil {
 		return err
 	}

@@ -49,6 +49,7 @@ func (s *Syncer) newPass(sc *scope, t *ticket) *pass {
 func (s *Syncer) Sync(ctx context.Context, pod *v1.Pod, status *cri.PodStatus) Result {
 	s.hooks.Retain(pod.UID, status)
 	s.interrupted.Retain(pod.UID, status)
+	s.startEnds.Retain(pod.UID, status)
 	in := s.input(pod, status)
 	var t *ticket
 	if in.isNew() {

@@ -197,7 +197,9 @@ type Syncer struct {
 	// hooks records whether each postStart hook succeeded. It is a cache: the API status and the host's hook records back it.
 	hooks containermap.Map[bool]
 	// interrupted flags containers that were stopped before completion although their pod was not deleted.
-	interrupted  containermap.Map[bool]
+	interrupted containermap.Map[bool]
+	// startEnds holds, by container ID, the time from which a start with an unknown outcome is no longer in flight.
+	startEnds    containermap.Map[time.Time]
 	cgroups      cgroupCache
 	startLimiter *startLimiter
 	configs      *budget.Budget
@@ -237,6 +239,7 @@ func (s *Syncer) Forget(uid types.UID) {
 	s.prefetches.Forget(uid)
 	s.hooks.Forget(uid)
 	s.interrupted.Forget(uid)
+	s.startEnds.Forget(uid)
 	s.cgroups.forget(uid)
 	s.opts.Images.Forget(uid)
 }

@@ -49,7 +49,6 @@ func (s runtimeServer) CreateContainer(
 	}
 	c.behaviour = r.behaviour(Selector{UID: c.uid(), Container: c.name(), ID: c.id, Image: cfg.GetImage().GetImage()})
 	r.containers[c.id] = c
-	r.noteAttempt(c)
 	r.events.emitFor(c, Event{Kind: ContainerCreated})
 	r.wake()
 	return &runtimeapi.CreateContainerResponse{ContainerId: c.id}, nil
@@ -76,7 +75,9 @@ func (s runtimeServer) StartContainer(
 		return nil, fmt.Errorf("container %q is in %s state, cannot be started", c.id, c.state())
 	case !c.box.ready:
 		return nil, fmt.Errorf("sandbox container %q is not running", c.box.id)
-	case c.behaviour.StartError != "":
+	}
+	r.noteAttempt(c)
+	if c.behaviour.StartError != "" {
 		r.finish(c, r.clock.Now(), 128, "StartError")
 		r.wake()
 		return nil, errors.New(c.behaviour.StartError)

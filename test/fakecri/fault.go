@@ -38,6 +38,9 @@ type Fault struct {
 	Err error
 	// Lost applies the effect but drops the response: the call returns Err, or Unavailable if Err is nil.
 	Lost bool
+	// Dies ends the runtime during a StartContainer. The container has a log, but stays created, and the call returns Err or, if that is
+	// nil, the host's error for a lost runtime.
+	Dies bool
 }
 
 // Injection is an active fault.
@@ -186,6 +189,9 @@ func (r *Runtime) respond(ctx context.Context, call Call, effect func(context.Co
 	if i == nil {
 		return effect(ctx)
 	}
+	if i.fault.Late || i.fault.Dies {
+		r.beginStart(call)
+	}
 	if i.fault.Delay > 0 {
 		due := r.clock.Now().Add(i.fault.Delay)
 		if err := r.sleep(ctx, due, i.removed); err != nil {
@@ -213,6 +219,8 @@ func (r *Runtime) respond(ctx context.Context, call Call, effect func(context.Co
 		return nil, fmt.Errorf("%w: the answer was lost", errdefs.ErrUnavailable)
 	case i.fault.Err != nil:
 		return nil, i.fault.Err
+	case i.fault.Dies:
+		return nil, cri.MarkRuntimeLost(errgrpc.ToGRPC(errdefs.ErrUnavailable))
 	default:
 		return effect(ctx)
 	}

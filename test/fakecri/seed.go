@@ -213,7 +213,7 @@ type clockStep struct {
 }
 
 // LastAttempt returns a container's highest attempt so far, even if its record was removed. This is the number of its last log. ok
-// is false if the container was never created.
+// is false if no start of the container has begun.
 func (r *Runtime) LastAttempt(uid types.UID, container string) (attempt uint32, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -226,7 +226,16 @@ type attemptKey struct {
 	name string
 }
 
-// noteAttempt records the attempt of a new container. The lock is held.
+// beginStart creates the log of a container, as containerd does early in a start.
+func (r *Runtime) beginStart(call Call) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if c := r.containers[call.ID]; c != nil && call.Method == "StartContainer" {
+		r.noteAttempt(c)
+	}
+}
+
+// noteAttempt records the attempt of a container whose start has begun. The lock is held.
 func (r *Runtime) noteAttempt(c *container) {
 	key := attemptKey{c.uid(), c.name()}
 	r.attempts[key] = max(r.attempts[key], c.config.GetMetadata().GetAttempt())

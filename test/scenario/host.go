@@ -211,7 +211,7 @@ func (h *Host) SetMessage(uid types.UID, container string, n int, text string) {
 	h.messages[fmt.Sprintf("/root-dir/pods/%s/containers/%s/%d", uid, container, n)] = text
 }
 
-// RestartCount returns the highest log number plus one. Each container record leaves one log.
+// RestartCount returns the highest log number plus one. Each start that has begun leaves one log.
 func (h *Host) RestartCount(ctx context.Context, pod host.Pod, container string) (n int32, err error) {
 	err = h.call(ctx, "RestartCount", pod.UID, func(context.Context) error {
 		if attempt, ok := h.runtime.LastAttempt(pod.UID, container); ok {

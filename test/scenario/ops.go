@@ -158,6 +158,7 @@ func (d generator) runtimeFault(at time.Duration) {
 	case 4:
 		f.Delay, f.Late = d.lasting(), d.chance(2)
 	}
+	f.Dies = f.Method == "StartContainer" && f.Times > 1 && !f.Lost && !f.Late
 	d.lastingFault(at, sideHost, fmt.Sprintf("runtime fault %+v", f), func(pl *player) func() { return pl.Runtime.Inject(f).Remove })
 }
 

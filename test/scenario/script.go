@@ -67,7 +67,7 @@ func init() {
 		"api":          apiUp,   // api down|up
 		"watch":        watch,   // watch silent|on
 		"lists":        lists,   // lists empty|full
-		// fault cri|host|api METHOD [UID[/CONTAINER]] [err=CLASS] [delay=1s] [hang] [lost] [times=1] [skip=1] [as=NAME]
+		// fault cri|host|api METHOD [UID[/CONTAINER]] [err=CLASS] [delay=1s] [hang] [lost] [dies] [times=1] [skip=1] [as=NAME]
 		"fault": fault,
 		"heal":  heal, // heal NAME
 		"check": check,
@@ -407,7 +407,7 @@ func fault(p *player, a args) error {
 	case "cri":
 		end = p.Runtime.Inject(fakecri.Fault{
 			Method: f.Method, Selector: fakecri.Selector{UID: f.UID, Container: container}, Skip: skip, Times: times,
-			Delay: delay, Late: a.has("late"), Hang: f.Hang, Err: class, Lost: f.Lost,
+			Delay: delay, Late: a.has("late"), Hang: f.Hang, Err: class, Lost: f.Lost, Dies: a.has("dies"),
 		}).Remove
 	case "host":
 		end = p.Host.inject(f)

@@ -20,8 +20,8 @@ const (
 	PathRestart = "/tombolo/restart"
 	PathReboot  = "/tombolo/reboot"
 	ParamBootID = "bootID"
-	// RestartTimeout exceeds the host's limit of 3 minutes, which are systemd's default timeouts for the stop and the start of a unit.
-	RestartTimeout = 3*time.Minute + 10*time.Second
+	// RestartTimeout exceeds the host's limits: 30 s for the starts in flight, and systemd's default 3 minutes to stop and start a unit.
+	RestartTimeout = 3*time.Minute + 40*time.Second
 )
 
 // Values of Status.Link.

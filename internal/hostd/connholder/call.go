@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/connectivity"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
 )
@@ -56,16 +57,26 @@ func (h *Holder) invoke(ctx context.Context, response *os.File, method string, a
 			cancel()
 		}
 	})()
-	if !awaitReady(callCtx, conn) {
+	ready := awaitReady(callCtx, conn)
+	if !ready {
 		c.finish() // prevents a redial, so Invoke only returns the connection error
 	} else if err := c.share(); err != nil {
 		return err
 	}
 	err = conn.Invoke(callCtx, method, args, reply, opts...)
-	if err == nil {
+	switch {
+	case err == nil:
 		c.finish()
+	case ready && !c.isHandedOff():
+		return cri.MarkRuntimeLost(err)
 	}
 	return err
+}
+
+func (c *call) isHandedOff() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.handedOff
 }
 
 // finish closes the connection and marks the call as having nothing left to hand off.
@@ -112,9 +123,7 @@ var errStopping = errgrpc.ToGRPC(fmt.Errorf("%w: %w", host.ErrStopping, errdefs.
 
 func (h *Holder) end(c *call) {
 	defer h.inFlight.Done()
-	c.mu.Lock()
-	handedOff := c.handedOff
-	c.mu.Unlock()
+	handedOff := c.isHandedOff()
 	if !handedOff {
 		h.notify(packet{Call: c.id, Finished: true})
 	}

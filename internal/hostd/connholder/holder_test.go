@@ -24,6 +24,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/test/poll"
 )
@@ -254,6 +255,23 @@ func TestResponseIsLostWhenTheRuntimeExits(t *testing.T) {
 	})
 }
 
+func TestCallReportsThatTheRuntimeWasLost(t *testing.T) {
+	r := startRuntime(t)
+	h := newHolder(Options{Socket: r.socket})
+	defer h.Close()
+	runtime := cri.NewClient(h.Conn(nil), cri.ClientOptions{})
+	ended := make(chan error, 1)
+	go func() { ended <- runtime.StartContainer(t.Context(), "c") }()
+	<-r.called
+	r.stop()
+	if err := <-ended; !cri.RuntimeLost(err) {
+		t.Errorf("the call in flight returned %v", err)
+	}
+	if err := runtime.StartContainer(t.Context(), "c"); !cri.OutcomeUnknown(err) || cri.RuntimeLost(err) {
+		t.Errorf("a call that was never sent returned %v", err)
+	}
+}
+
 // execute runs a command and returns the caller's result.
 func execute(ctx context.Context, t *testing.T, h *Holder) <-chan error {
 	t.Helper()
@@ -284,6 +302,8 @@ func TestCallIsCancelledByItsCallerButNotByProcessExit(t *testing.T) {
 			tc.end(h, cancel)
 			if err := <-ended; err == nil {
 				t.Error("the call returned a response")
+			} else if cri.RuntimeLost(errgrpc.ToNative(err)) {
+				t.Errorf("the call blames the runtime: %v", err)
 			}
 			h.Close()
 			if tc.goesOn {

@@ -8,7 +8,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -21,8 +20,6 @@ import (
 const (
 	// followPeriod is also how long the binaries must stay unchanged.
 	followPeriod = 10 * time.Second
-	// maxDeferrals is the number of periods for which in-flight starts can defer a restart.
-	maxDeferrals = 4
 	// maxAttempts bounds the comparisons for one fingerprint, because they never succeed if the binary has been removed.
 	maxAttempts = 6
 	// trialBackoff is the number of periods that are skipped after a failed trial.
@@ -51,7 +48,7 @@ type comparison struct {
 // follower reacts to changes of containerd's files. Only the goroutine of run calls its methods.
 type follower struct {
 	machine machine
-	starts  *sync.RWMutex
+	starts  *StartGate
 	// outdated describes a containerd that needs a restart by its owner, or holds nil.
 	outdated *atomic.Pointer[string]
 	// settled is called after a change has been handled.
@@ -60,7 +57,7 @@ type follower struct {
 
 	// first and seen are the first and the last fingerprint, and handled is the last one that needs no more work.
 	first, seen, handled string
-	attempts, deferrals  int
+	attempts             int
 	// skips is the number of periods until the next trial.
 	skips int
 	// restartedFor is the installed version at the last restart, which prevents a loop of restarts.
@@ -136,19 +133,12 @@ func (f *follower) passesTrial(ctx context.Context, c comparison) bool {
 
 // restart returns false if it must be repeated.
 func (f *follower) restart(ctx context.Context, c comparison) bool {
-	if f.starts.TryLock() {
-		defer f.starts.Unlock()
-	} else if f.deferrals < maxDeferrals {
-		f.deferrals++
-		return false
-	}
-	if err := f.machine.Restart(ctx); err != nil {
+	if err := f.starts.Restart(ctx, f.machine.Restart); err != nil {
 		f.reportObstacle(c, err)
 		return false
 	}
 	f.logger.Info("Restarted containerd, because its binary was replaced", "previous", c.running, "version", c.installed)
 	f.outdated.Store(nil)
-	f.deferrals = 0
 	f.restartedFor = c.installed
 	return true
 }

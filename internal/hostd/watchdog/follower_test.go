@@ -16,8 +16,12 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"golang.org/x/sys/unix"
+	"google.golang.org/grpc"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/ptr"
 )
 
@@ -31,8 +35,8 @@ type fakeMachine struct {
 	compareErr, restartErr   error
 	trials                   int
 	trialErr                 error
-	// duringTrial, if set, runs in each trial.
-	duringTrial func()
+	// duringTrial and duringRestart, if set, run in each trial and in each restart.
+	duringTrial, duringRestart func()
 }
 
 // newFakeMachine returns a machine whose follower has handled the initial state.
@@ -47,7 +51,7 @@ func newUnseenMachine(t *testing.T, own bool) *fakeMachine {
 	m := &fakeMachine{t: t, running: "1.7", installed: "1.7", own: own}
 	m.follower = &follower{
 		machine:  m,
-		starts:   &sync.RWMutex{},
+		starts:   NewStartGate(),
 		outdated: new(atomic.Pointer[string]),
 		settled:  func() { m.retests++ },
 		logger:   slog.New(slog.DiscardHandler),
@@ -70,6 +74,9 @@ func (m *fakeMachine) Try(context.Context) error {
 func (m *fakeMachine) Restart(context.Context) error {
 	if m.restartErr != nil {
 		return m.restartErr
+	}
+	if m.duringRestart != nil {
+		m.duringRestart()
 	}
 	m.restarts++
 	if !m.ignoresRestart {
@@ -148,13 +155,58 @@ func TestOwnersContainerdIsOnlyReported(t *testing.T) {
 	m.expect(2, 0, "")
 }
 
-func TestStartInFlightDefersTheRestartForALimitedTime(t *testing.T) {
-	m := newFakeMachine(t, true)
-	m.follower.starts.RLock()
-	defer m.follower.starts.RUnlock()
-	m.install("2.4")
-	m.expect(1+maxDeferrals, 0, "")
-	m.expect(1, 1, "")
+// slowStarts is a runtime whose calls last as long as the container ID says.
+type slowStarts struct {
+	grpc.ClientConnInterface
+	inFlight atomic.Int32
+}
+
+func (r *slowStarts) Invoke(_ context.Context, _ string, args, _ any, _ ...grpc.CallOption) error {
+	r.inFlight.Add(1)
+	defer r.inFlight.Add(-1)
+	takes, err := time.ParseDuration(args.(*runtimeapi.StartContainerRequest).GetContainerId())
+	time.Sleep(takes)
+	return err
+}
+
+func TestRestartWaitsForTheStartsInFlightAndHoldsNewOnes(t *testing.T) {
+	for name, tc := range map[string]struct {
+		first, waits time.Duration
+		interrupted  int32
+	}{
+		"overlapping starts": {first: 3 * time.Second, waits: 3 * time.Second},
+		"a start that hangs": {first: time.Hour, waits: startsTimeout, interrupted: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				m, runtime := newFakeMachine(t, true), &slowStarts{}
+				client := runtimeapi.NewRuntimeServiceClient(m.follower.starts.Conn(runtime))
+				var starts sync.WaitGroup
+				defer starts.Wait()
+				for delay, takes := range map[time.Duration]time.Duration{0: tc.first, time.Second: time.Minute} {
+					starts.Go(func() {
+						time.Sleep(delay)
+						if _, err := client.StartContainer(t.Context(), &runtimeapi.StartContainerRequest{ContainerId: takes.String()}); err != nil {
+							t.Error(err)
+						}
+					})
+				}
+				synctest.Wait()
+				begin := time.Now()
+				m.duringRestart = func() {
+					time.Sleep(time.Second)
+					if got := runtime.inFlight.Load(); got != tc.interrupted {
+						t.Errorf("%d starts are in flight during the restart, want %d", got, tc.interrupted)
+					}
+				}
+				m.install("2.4")
+				m.expect(2, 1, "")
+				if waited := time.Since(begin) - time.Second; waited != tc.waits {
+					t.Errorf("the restart has waited for %s, want %s", waited, tc.waits)
+				}
+			})
+		})
+	}
 }
 
 func TestRejectedConfigurationIsReportedUntilItIsCorrected(t *testing.T) {

@@ -11,7 +11,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -171,7 +170,7 @@ func TestContainerdRestartsOnlyAfterItsBinaryHasServedCRI(t *testing.T) {
 	t.Setenv("PATH", tools)
 	f := &follower{
 		machine:  upgradedMachine{&localMachine{socket: hostservice.ContainerdSocket}},
-		starts:   &sync.RWMutex{},
+		starts:   NewStartGate(),
 		outdated: new(atomic.Pointer[string]),
 		logger:   slog.New(slog.DiscardHandler),
 	}

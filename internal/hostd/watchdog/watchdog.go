@@ -27,6 +27,7 @@ type Options struct {
 	// RootDir and PodLogsDir must be writable for a pod to start.
 	RootDir, PodLogsDir string
 	Facts               host.FactsReader
+	Starts              *StartGate
 	Clock               clock.Clock
 	Logger              *slog.Logger
 }
@@ -35,8 +36,6 @@ type Options struct {
 type Watchdog struct {
 	tester   *tester
 	follower *follower
-	// starts is read-locked during each start of a sandbox or container, which a restart of containerd would fail.
-	starts sync.RWMutex
 
 	ctx     context.Context
 	cancel  context.CancelFunc
@@ -51,7 +50,7 @@ func New(o Options) *Watchdog {
 	w.tester = newTester(o, &outdated)
 	w.follower = &follower{
 		machine:  &localMachine{socket: o.Socket, version: versionapi.NewVersionClient(o.Containerd), locks: packageLocks},
-		starts:   &w.starts,
+		starts:   o.Starts,
 		outdated: &outdated,
 		settled:  w.tester.retestNow,
 		logger:   o.Logger,
@@ -69,26 +68,11 @@ func (w *Watchdog) Close() {
 // its image is pulled like a pod's.
 func (w *Watchdog) Conn(runtime grpc.ClientConnInterface) grpc.ClientConnInterface {
 	clock := w.tester.opts.Clock
-	w.tester.runtime = cri.NewClient(startGuard{runtime, &w.starts}, cri.ClientOptions{Clock: clock})
+	gated := w.follower.starts.Conn(runtime)
+	w.tester.runtime = cri.NewClient(gated, cri.ClientOptions{Clock: clock})
 	w.running.Go(func() { w.tester.run(w.ctx) })
 	w.running.Go(func() { w.follower.run(w.ctx, clock) })
-	return watchedConn{ClientConnInterface: startGuard{runtime, &w.starts}, watchdog: w}
-}
-
-// startGuard keeps the starts of sandboxes and containers apart from a restart of containerd.
-type startGuard struct {
-	grpc.ClientConnInterface
-	starts *sync.RWMutex
-}
-
-// Invoke implements grpc.ClientConnInterface.
-func (g startGuard) Invoke(ctx context.Context, method string, args, reply any, options ...grpc.CallOption) error {
-	switch args.(type) {
-	case *runtimeapi.RunPodSandboxRequest, *runtimeapi.CreateContainerRequest, *runtimeapi.StartContainerRequest:
-		g.starts.RLock()
-		defer g.starts.RUnlock()
-	}
-	return g.ClientConnInterface.Invoke(ctx, method, args, reply, options...)
+	return watchedConn{ClientConnInterface: gated, watchdog: w}
 }
 
 type watchedConn struct {

@@ -36,7 +36,9 @@ type Service struct {
 	LogsDenial error
 	// Consent returns why the host's owner does not allow upgrades, or nil.
 	Consent func() error
-	Logger  *slog.Logger
+	// BetweenStarts calls restart while no sandbox or container starts. It waits for a limited time.
+	BetweenStarts func(ctx context.Context, restart func(context.Context) error) error
+	Logger        *slog.Logger
 }
 
 // Register adds the service to a server.
@@ -95,7 +97,7 @@ func (s *Service) restartContainerd(ctx context.Context) error {
 	}
 	s.Logger.Info("Restarting containerd at the cluster's request", "unit", unit)
 	_ = s.System.Run(ctx, "reset-failed", unit) // lifts the start limit, and fails for a unit that is not loaded
-	return s.System.Run(ctx, "restart", unit)
+	return s.BetweenStarts(ctx, func(ctx context.Context) error { return s.System.Run(ctx, "restart", unit) })
 }
 
 func (s *Service) reboot(ctx context.Context, bootID string) error {

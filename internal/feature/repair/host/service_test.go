@@ -4,6 +4,7 @@
 package host
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -28,12 +29,13 @@ func newMachine(t *testing.T) machine {
 	t.Helper()
 	root := t.TempDir()
 	m := machine{t: t, Service: &Service{
-		System:     hostservice.System{Root: root, Systemctl: filepath.Join(root, "systemctl")},
-		Journalctl: filepath.Join(root, "journalctl"),
-		Socket:     systemSocket,
-		BootID:     "this-boot",
-		Consent:    func() error { return nil },
-		Logger:     slog.New(slog.DiscardHandler),
+		System:        hostservice.System{Root: root, Systemctl: filepath.Join(root, "systemctl")},
+		Journalctl:    filepath.Join(root, "journalctl"),
+		Socket:        systemSocket,
+		BootID:        "this-boot",
+		Consent:       func() error { return nil },
+		BetweenStarts: func(ctx context.Context, restart func(context.Context) error) error { return restart(ctx) },
+		Logger:        slog.New(slog.DiscardHandler),
 	}}
 	m.write("run/systemd/system/unit", "")
 	m.program("systemctl", "")
@@ -145,4 +147,11 @@ func TestLongJournalKeepsItsEnd(t *testing.T) {
 	if err != nil || len(journal) > logtail.MaxBytes || !strings.HasSuffix(string(journal), "\n100000\n") {
 		t.Errorf("the journal has %d bytes: %v", len(journal), err)
 	}
+}
+
+func TestRestartWaitsForTheStartsInFlight(t *testing.T) {
+	m := newMachine(t)
+	m.BetweenStarts = func(context.Context, func(context.Context) error) error { return context.Canceled }
+	m.expectError(m.restartContainerd(t.Context()), context.Canceled, "")
+	m.expectCalls("systemctl reset-failed containerd.service\n")
 }
