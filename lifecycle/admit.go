@@ -44,6 +44,9 @@ type admitter struct {
 // than the pod.
 func (a *admitter) admit(pod *v1.Pod, final bool) bool {
 	switch {
+	case a.awaitsRoom(pod):
+		a.deferTrimmed(pod)
+		return false
 	case a.substitute(pod):
 		return false
 	case pod.DeletionTimestamp != nil, a.admittedEarlier(pod):

@@ -130,13 +130,71 @@ func TestOnlyActivePodsTakeTheRoomOfLargePods(t *testing.T) {
 			w.api.create(testPod(fmt.Sprint("done-", i), weighing(15), func(p *v1.Pod) { p.Status.Phase = v1.PodSucceeded }))
 		}
 		time.Sleep(time.Minute)
-		for i, want := range []v1.PodPhase{v1.PodRunning, v1.PodRunning, v1.PodRunning, v1.PodRunning, v1.PodFailed} {
-			pod := testPod(fmt.Sprint("web-", i), weighing(15), ownedByReplicaSet)
-			w.api.create(pod)
-			time.Sleep(10 * time.Second)
-			if got := w.api.get(pod.UID).Status; got.Phase != want {
-				t.Errorf("%s is %s, want %s: %s", pod.Name, got.Phase, want, got.Message)
-			}
+		w.createLarge("a", "web")
+		w.eventually("the pod runs", 10*time.Second, w.running("web"))
+	})
+}
+
+// createLarge creates pods of 15 MiB, one after another.
+func (w *world) createLarge(namespace string, names ...string) {
+	for _, name := range names {
+		w.api.create(testPod(name, weighing(15), ownedByReplicaSet, func(p *v1.Pod) { p.Namespace = namespace }))
+		time.Sleep(10 * time.Second)
+	}
+}
+
+// requireWaitingForRoom checks that the pods are Pending, and that the engine holds them without their large label.
+func requireWaitingForRoom(t *testing.T, w *world, namespace string, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		if got := w.api.get(types.UID(name)).Status; got.Phase != v1.PodPending || got.Reason != "WaitingForRoom" {
+			t.Fatalf("%s is %s with the reason %q: %s", name, got.Phase, got.Reason, got.Message)
+		}
+		if held, _ := w.engine.Pod(namespace, "pod-"+name); held.Size() > 2000 {
+			t.Errorf("the engine holds %d bytes of %s", held.Size(), name)
+		}
+	}
+}
+
+func TestPodThatLacksRoomWaitsTrimmed(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.createLarge("a", "a0", "a1")
+		w.createLarge("b", "b0", "b1", "first", "second", "deleted")
+		requireWaitingForRoom(t, w, "b", "first", "second", "deleted")
+		w.restart()
+		time.Sleep(time.Minute)
+		requireWaitingForRoom(t, w, "b", "first", "second", "deleted")
+		w.api.delete("deleted", 30)
+		w.eventually("the deleted pod is gone", 5*time.Second, w.gone("deleted"))
+
+		w.api.delete("a0", 30)
+		w.eventually("the oldest pod runs", 15*time.Second, w.running("first"))
+		if sandboxes := w.cri.Sandboxes("first"); len(sandboxes) != 1 || sandboxes[0].Config.GetLabels()["a"] == "" {
+			t.Errorf("the pod has %d sandboxes, want one with its labels", len(sandboxes))
+		}
+		requireWaitingForRoom(t, w, "b", "second")
+	})
+}
+
+func TestNamespaceLeavesRoomForTheLargePodsOfOthers(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.createLarge("greedy", "g0", "g1", "g2", "g3")
+		w.createLarge("other", "web")
+		w.eventually("the other namespace's pod runs", 10*time.Second, w.running("web"))
+		requireWaitingForRoom(t, w, "greedy", "g3")
+	})
+}
+
+func TestRunningPodWhoseStatusStillWaitsForRoomIsNotSyncedTrimmed(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.createLarge("a", "a0", "a1", "a2", "waiting")
+		waiting := w.api.get("waiting").Status
+		w.api.edit("a2", func(p *v1.Pod) { p.Status = waiting })
+		w.restart()
+		w.eventually("the status is corrected", 15*time.Second, w.running("a2"))
+		time.Sleep(time.Minute)
+		if calls := w.cri.Calls("StopContainer"); len(calls) > 0 {
+			t.Errorf("stopped %d containers", len(calls))
 		}
 	})
 }

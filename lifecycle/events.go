@@ -39,10 +39,11 @@ func (e *Engine) handlePod(ev PodEvent) {
 	}
 }
 
-// untrimmed restores what admission.Trim has removed from a pod that is not rejected. An earlier process may have rejected a larger version
-// of the pod, and its status may arrive late.
+// untrimmed restores what admission.Trim has removed from a pod that is neither rejected nor waits. The status that causes the trimming
+// may arrive after the pod's admission, also from an earlier process that has rejected a larger version.
 func (e *Engine) untrimmed(pod *v1.Pod) *v1.Pod {
-	if !admission.RejectedForSize(pod) || e.pods.Rejected(pod.UID) {
+	late := admission.RejectedForSize(pod) && !e.pods.Rejected(pod.UID) || admission.AwaitsRoom(pod) && e.workers.Known(pod.UID)
+	if !late {
 		return pod
 	}
 	old, known := e.pods.Get(pod.UID)
@@ -82,7 +83,7 @@ func (e *Engine) handlePodUpdated(pod *v1.Pod) {
 		}
 		return
 	}
-	if e.pods.Deferred(pod.UID) && pod.DeletionTimestamp == nil {
+	if e.pods.Deferred(pod.UID) && (pod.DeletionTimestamp == nil || e.awaitsRoom(pod)) {
 		return
 	}
 	if old != nil {

@@ -24,6 +24,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 )
 
 // fakeAPI holds the pods of an API server and is the engine's pod source and status sink. Each watcher created with source receives a list
@@ -57,7 +58,7 @@ func (s *fakeSource) Run(ctx context.Context) {
 	s.api.mu.Lock()
 	s.ctx = ctx
 	for _, p := range s.api.pods {
-		s.events <- PodEvent{Type: PodAdded, Pod: p}
+		s.events <- PodEvent{Type: PodAdded, Pod: watched(p)}
 	}
 	if !s.api.unavailable {
 		s.events <- PodEvent{Type: SourceSynced}
@@ -73,11 +74,18 @@ func (s *fakeSource) Live(_ context.Context, namespace, name string) (*v1.Pod, e
 	return s.api.GetPod(context.Background(), namespace, name)
 }
 
+// watched returns a pod as the node's pod source delivers it.
+func watched(p *v1.Pod) *v1.Pod {
+	trimmed := *p
+	admission.Trim(&trimmed)
+	return &trimmed
+}
+
 // publish notifies every watch. Call it with mu held.
 func (a *fakeAPI) publish(t PodEventType, p *v1.Pod) {
 	for _, w := range a.watches {
 		if w.ctx.Err() == nil {
-			w.events <- PodEvent{Type: t, Pod: p}
+			w.events <- PodEvent{Type: t, Pod: watched(p)}
 		}
 	}
 }

@@ -35,6 +35,7 @@ func (e *Engine) housekeep(ctx context.Context, wg *sync.WaitGroup) {
 	if !synced {
 		return
 	}
+	e.admitter.recallTrimmed()
 	e.initialGC.Do(e.gc.Trigger)
 	e.workers.Forget(desired)
 	working := sets.New(e.pods.ListSeen(e.workers.Known)...) // a removed pod keeps its status while it terminates

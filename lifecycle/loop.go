@@ -115,7 +115,7 @@ func (e *Engine) handleRuntime(ev pleg.Event) {
 		return
 	}
 	pod, ok := e.pods.Get(ev.UID)
-	if !ok || e.pods.Rejected(ev.UID) {
+	if !ok || e.pods.Rejected(ev.UID) || e.awaitsRoom(pod) {
 		return
 	}
 	if ev.Type == pleg.ContainerDied {

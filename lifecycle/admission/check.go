@@ -21,7 +21,7 @@ const maxMessage = 1000
 // Rejection explains why a pod is not admitted. The pod's status gets Reason and the message "Pod was rejected: <Message>", and a
 // warning event is recorded.
 type Rejection struct {
-	// Reason is one of the kubelet's admission reasons, ReasonUnsupported or ReasonTooLarge.
+	// Reason is one of the kubelet's admission reasons, ReasonUnsupported, ReasonTooLarge or ReasonNoRoom.
 	Reason string
 	// Field is the path of the first offending field, or "" if the rejection is not caused by a field.
 	Field string

@@ -24,8 +24,12 @@ const (
 	// Up to smallPodBytes, a pod is admitted whatever the others weigh.
 	smallPodBytes = 512 << 10
 	maxPodBytes   = 16 << 20
-	// maxLargePodsBytes bounds the active pods that are not small.
-	maxLargePodsBytes = 64 << 20
+)
+
+// The message in the status of a trimmed pod begins with rejectedPrefix and weightFormat, from which a later process reads the weight.
+const (
+	rejectedPrefix = "Pod was rejected: "
+	weightFormat   = "the pod counts as at least %d KiB"
 )
 
 // The parts of a pod's weight.
@@ -46,34 +50,24 @@ type weight struct {
 	bytes int
 }
 
-// checkSize rejects a pod that is too large by itself, or together with the other large pods.
+// checkSize rejects a pod that is too large by itself, and lets one wait that does not fit beside the other large pods.
 func checkSize(pod *v1.Pod, facts Facts) *Rejection {
 	if RejectedForSize(pod) { // Trim has removed the evidence
-		return &Rejection{Reason: ReasonTooLarge, Field: "spec", Message: strings.TrimPrefix(pod.Status.Message, "Pod was rejected: ")}
+		return &Rejection{Reason: ReasonTooLarge, Field: "spec", Message: strings.TrimPrefix(pod.Status.Message, rejectedPrefix)}
 	}
 	total, heaviest := weigh(pod)
-	prefix := fmt.Sprintf("the pod counts as at least %d KiB, mostly for %s, and ", total>>10, heaviest)
-	switch {
-	case total > maxPodBytes:
-		problem := fmt.Sprintf("the limit is %d MiB: make the pod smaller, or split it", maxPodBytes>>20)
-		return &Rejection{Reason: ReasonTooLarge, Field: "spec", Message: prefix + problem}
-	case total > smallPodBytes && total+weighLargePods(others(pod, facts)) > maxLargePodsBytes:
-		problem := fmt.Sprintf("the node's large pods may have %d MiB together: make the pod smaller, or run fewer large pods on the node",
-			maxLargePodsBytes>>20)
-		return &Rejection{Reason: ReasonTooLarge, Message: prefix + problem} // without a Field, the pod fails and its controller retries
-	default:
+	if total <= smallPodBytes {
 		return nil
 	}
-}
-
-// weighLargePods returns the weight of the pods that are not small.
-func weighLargePods(pods []*v1.Pod) (total int) {
-	for _, pod := range pods {
-		if bytes, _ := weigh(pod); bytes > smallPodBytes {
-			total += bytes
-		}
+	prefix := fmt.Sprintf(weightFormat+", mostly for %s, and ", total>>10, heaviest)
+	if total > maxPodBytes {
+		problem := fmt.Sprintf("the limit is %d MiB: make the pod smaller, or split it", maxPodBytes>>20)
+		return &Rejection{Reason: ReasonTooLarge, Field: "spec", Message: prefix + problem}
 	}
-	return total
+	if limit := roomTakenBy(others(pod, facts)).exceededBy(pod.Namespace, total); limit != "" {
+		return &Rejection{Reason: ReasonNoRoom, Waits: true, Message: prefix + limit + ": it starts when one of them ends"}
+	}
+	return nil
 }
 
 // weigh returns a pod's weight, and the fields that contribute the most.
@@ -171,10 +165,10 @@ func probeBytes(pod *v1.Pod) int {
 	return meter.Used()
 }
 
-// Trim removes the labels and most of the spec from a pod that was rejected with ReasonTooLarge. The node would otherwise hold any
-// number of such pods until they are deleted.
+// Trim removes the labels and most of the spec from a pod whose status has ReasonTooLarge or ReasonNoRoom. The node would otherwise hold
+// any number of such pods until they are deleted.
 func Trim(pod *v1.Pod) {
-	if !RejectedForSize(pod) || len(pod.Spec.Containers) == 0 {
+	if !RejectedForSize(pod) && !AwaitsRoom(pod) || len(pod.Spec.Containers) == 0 {
 		return
 	}
 	first := v1.Container{Name: pod.Spec.Containers[0].Name} // readers rely on the API's rule that a pod has a container
@@ -183,6 +177,8 @@ func Trim(pod *v1.Pod) {
 }
 
 // RejectedForSize reports whether the pod's status is that of a rejection with ReasonTooLarge, so that Trim applies to it.
-func RejectedForSize(pod *v1.Pod) bool {
-	return pod.Status.Reason == ReasonTooLarge && len(pod.Status.InitContainerStatuses)+len(pod.Status.ContainerStatuses) == 0
+func RejectedForSize(pod *v1.Pod) bool { return heldFor(pod, ReasonTooLarge) }
+
+func heldFor(pod *v1.Pod, reason string) bool {
+	return pod.Status.Reason == reason && len(pod.Status.InitContainerStatuses)+len(pod.Status.ContainerStatuses) == 0
 }

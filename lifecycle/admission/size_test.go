@@ -51,8 +51,10 @@ func TestPodThatIsTooLargeIsRejected(t *testing.T) {
 
 func TestLargePodsShareALimitThatSparesSmallOnes(t *testing.T) {
 	facts := Facts{MaxPods: 200}
+	var waiting []*v1.Pod
 	for i := range 110 {
 		pod := podWithContainers(fmt.Sprint(i), 400, v1.Container{})
+		pod.Namespace = fmt.Sprint(i % 2)
 		r := DefaultHandlers().Admit(pod, facts)
 		if r == nil {
 			facts.ActivePods = append(facts.ActivePods, pod)
@@ -60,8 +62,14 @@ func TestLargePodsShareALimitThatSparesSmallOnes(t *testing.T) {
 		}
 		pod.Status = v1.PodStatus{Reason: r.Reason, Message: "Pod was rejected: " + r.Message}
 		Trim(pod)
-		if again := DefaultHandlers().Admit(pod, Facts{MaxPods: 200}); again == nil || again.Message != r.Message || pod.Size() > 1000 {
-			t.Fatalf("the trimmed pod has %d bytes and gets %+v, want %+v", pod.Size(), again, r)
+		if !r.Waits || pod.Size() > 1000 {
+			t.Fatalf("the trimmed pod has %d bytes after %+v", pod.Size(), r)
+		}
+		waiting = append(waiting, pod)
+	}
+	for ended := range 3 {
+		if got := len(WithRoom(waiting, facts.ActivePods[ended:])); got != ended {
+			t.Errorf("%d pods have room after %d have ended", got, ended)
 		}
 	}
 	if len(facts.ActivePods) != 5 {

@@ -31,6 +31,15 @@ func (m *Manager) Hold(pod *v1.Pod, reason, message string) {
 	}, m.enqueue)
 }
 
+// EndHold removes the reason and the message that Hold has set.
+func (m *Manager) EndHold(pod *v1.Pod) {
+	m.update(pod, false, func(last *v1.PodStatus) v1.PodStatus {
+		status := *last.DeepCopy()
+		status.Reason, status.Message = "", ""
+		return status
+	}, m.enqueue)
+}
+
 func rejected(pod *v1.Pod, reason, message string, now time.Time) v1.PodStatus {
 	status := owned(pod.Status.DeepCopy())
 	status.ObservedGeneration = max(pod.Generation, status.ObservedGeneration)

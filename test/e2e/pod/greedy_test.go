@@ -64,3 +64,34 @@ func TestGreedyPodsFailAlone(t *testing.T) {
 		t.Errorf("the node process peaked at %d MiB, want at most %d", peak, greedyPeakMiB)
 	}
 }
+
+// TestLargePodWaitsForRoom has its own node, whose room it takes.
+func TestLargePodWaitsForRoom(t *testing.T) {
+	t.Parallel()
+	f := framework.NewFixture(t, framework.SharedEnvironment(t).StartNode(t))
+	const arguments = 140_000 // they weigh about 14 MiB, and need no container each
+	create := func(name string) *v1.Pod {
+		return f.CreatePod(f.NewPod(name, "echo $# > /marks/"+name+"; exec sleep 1d", framework.WithGracePeriod(1), func(p *v1.Pod) {
+			p.Spec.Containers[0].Args = make([]string, arguments)
+		}))
+	}
+	var running []*v1.Pod
+	for i := range 3 {
+		running = append(running, f.AwaitPodReady(create(fmt.Sprint("running-", i))))
+	}
+	waiting := create("waiting")
+	f.AwaitPod(waiting, framework.Timeout, "waits for room", func(p *v1.Pod) error {
+		if p.Status.Phase != v1.PodPending || p.Status.Reason != "WaitingForRoom" {
+			return fmt.Errorf("the pod is %s: %s", p.Status.Phase, p.Status.Message)
+		}
+		return nil
+	})
+	f.KillNodeProcess(t)
+	f.RestartNodeProcess(t)
+	f.DeletePod(running[0])
+	f.AwaitPodReady(waiting)
+	f.AwaitMarkLines("waiting", 1)
+	if got, want := f.ReadMark("waiting"), f.ReadMark("running-1"); got != want {
+		t.Errorf("the pod that waited has %s arguments, want %s", got, want)
+	}
+}
