@@ -68,7 +68,7 @@ func assemble(o Options) *Engine {
 	steps := newPodSteps(o, view, statuses, killer, images, collector, metrics)
 	orphans := orphan.New(orphan.Options{
 		Pods: view.pods, Workers: view.workers, PLEG: view.pleg, GetLive: o.Source.Live, Stop: steps.stopper.stopStray,
-		Collect: collector.Collect, Grace: removedGrace, Killed: metrics.orphans, Clock: o.Clock, Logger: o.Logger,
+		Collect: collector.Collect, StrayGrace: strayGrace, Killed: metrics.orphans, Clock: o.Clock, Logger: o.Logger,
 	})
 	beat := &heartbeat{clock: o.Clock}
 	shutdown := &shutdownManager{
@@ -115,7 +115,7 @@ func newPodView(o Options) *podView {
 		Clock: o.Clock, Logger: part(o.Logger, "pleg"), Registerer: o.Registerer,
 	})
 	workers := podworker.New(podworker.Options{
-		Cache: cache, Clock: o.Clock, Warn: eventRecorder{o.Recorder}.warn,
+		Cache: cache, Clock: o.Clock, LinkDown: o.LinkDown, Warn: eventRecorder{o.Recorder}.warn,
 		Logger: part(o.Logger, "podworker"), Registerer: o.Registerer,
 	})
 	resizes := resize.New(resize.Options{Clock: o.Clock, Recorder: o.Recorder, Runtime: o.Runtime})

@@ -63,6 +63,8 @@ type Options struct {
 	Polls poll.Schedule
 	// LastSeen, if set, returns when data last arrived from the host. It dates a link outage from its start instead of its detection.
 	LastSeen func() time.Time
+	// LinkDown, if set, returns an error while the host is unreachable. A forced deletion then shortens no grace period. It must not block.
+	LinkDown func() error
 	Objects  Objects
 	Sink     status.Sink
 	Recorder record.EventRecorder

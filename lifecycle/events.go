@@ -4,8 +4,6 @@
 package lifecycle
 
 import (
-	"time"
-
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
@@ -14,9 +12,6 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
-
-// removedGrace is the minimum grace period. It applies to a pod whose API object is already gone, as after a force deletion.
-const removedGrace = time.Second
 
 func (e *Engine) handlePod(ev PodEvent) {
 	if ev.Pod != nil {
@@ -119,11 +114,8 @@ func (e *Engine) handlePodRemoved(pod *v1.Pod) {
 	e.pods.Delete(pod.UID)
 	e.admitter.forget(pod.UID)
 	if e.workers.Known(pod.UID) {
-		kill := podworker.Update{Type: podworker.Kill, Pod: e.resizes.Allocated(pod)}
-		if grace := removedGrace; !cri.Static(pod) { // removal is how a static pod is deleted, so it keeps its grace period
-			kill.Grace = &grace
-		}
-		e.workers.Update(kill)
+		// Removal is how a static pod is deleted, so it keeps its grace period.
+		e.workers.Update(podworker.Update{Type: podworker.Kill, Pod: e.resizes.Allocated(pod), Removed: !cri.Static(pod)})
 	}
 	e.resizes.Forget(pod.UID)
 	e.resizeAdmitter.retry()

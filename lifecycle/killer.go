@@ -18,6 +18,9 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
+// pluginFailureGrace is the grace period of a pod that a fatal plugin error fails.
+const pluginFailureGrace = time.Second
+
 // podKiller terminates the pods that the node fails, as for an eviction, a preemption or a shutdown, and records the reasons.
 type podKiller struct {
 	*podView
@@ -53,7 +56,7 @@ func (k *podKiller) failOnPluginError(pod *v1.Pod, err error) bool {
 	if !ok || !failure.Fatal {
 		return false
 	}
-	k.kill(pod, &status.Failure{Reason: failure.Reason, Message: failure.Message}, removedGrace)
+	k.kill(pod, &status.Failure{Reason: failure.Reason, Message: failure.Message}, pluginFailureGrace)
 	return true
 }
 

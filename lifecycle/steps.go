@@ -261,7 +261,7 @@ func (s *podSteps) cleanUp(ctx context.Context, pod *v1.Pod) error {
 		return err
 	}
 	stray := &podworker.RuntimePod{UID: pod.UID, Namespace: pod.Namespace, Name: pod.Name}
-	if stopErr := s.stopper.stopStray(ctx, stray, s.clock.Now().Add(removedGrace)); stopErr != nil {
+	if stopErr := s.stopper.stopStray(ctx, stray, s.clock.Now().Add(strayGrace)); stopErr != nil {
 		return errors.Join(err, stopErr)
 	}
 	return s.volumes.Cleanup(ctx, pod.UID)

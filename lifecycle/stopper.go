@@ -21,6 +21,9 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 )
 
+// strayGrace is the grace period of what starts after its pod has terminated.
+const strayGrace = time.Second
+
 // podStopper stops the containers and sandboxes of a pod, and confirms the stop with a newer runtime status.
 type podStopper struct {
 	term     *termination.Terminator

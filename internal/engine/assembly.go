@@ -101,6 +101,7 @@ func (a *Assembly) Configure(e *lifecycle.Options, c Cluster) (plugins *pluginse
 	o.Handle.plugins.Store(plugins)
 	e.Identity, e.Clock, e.Logger, e.Registerer = o.Identity, o.Clock, o.Logger, o.Registerer
 	e.Runtime, e.Host, e.Machine, e.LastSeen = a.Runtime, o.Host, a.Monitor, o.LastSeen
+	e.LinkDown = a.Monitor.LinkDown
 	e.Batches = batch.Unbatched(a.Runtime)
 	if o.Remote {
 		e.Batches = remote.NewBatches(o.CRI, a.Runtime, o.Clock)

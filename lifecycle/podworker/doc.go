@@ -22,7 +22,8 @@
 // # The grace period
 //
 // A worker only passes on the shortest grace period that was requested. Package termination counts it, from when the termination begins on
-// the host. A new node process therefore grants the period again, as a kubelet does.
+// the host. A new node process therefore grants the period again, as a kubelet does. A forced deletion requests one second, unless it
+// arrives while the host is unreachable, or precedes the worker.
 //
 // # Kubelet source
 //

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
@@ -31,6 +32,18 @@ func (p Phase) String() string {
 // minGrace is the minimum grace period, as in the kubelet's pod workers.
 const minGrace = time.Second
 
+// force is how a worker has learned of its pod's forced deletion.
+type force int
+
+const (
+	notForced force = iota
+	// forceSeen shortens the grace period to minGrace.
+	forceSeen
+	// forceMissed leaves the pod its grace period, because the deletion came while no node process could reach the host. It was then
+	// meant to release the pod's name, as with a kubelet that has missed it.
+	forceMissed
+)
+
 // state tracks one pod's progress. firstSeen, terminatingAt and terminatedAt are never cleared.
 type state struct {
 	firstSeen     time.Time
@@ -38,6 +51,7 @@ type state struct {
 	terminatedAt  time.Time // every container has stopped
 	finished      bool
 	deleted       bool
+	force         force
 	// grace holds the shortest period and the earliest deadline so far. It is zero until termination is requested.
 	grace Grace
 	// wakeAt is the latest time for the next sync, or zero if there is none.
@@ -78,6 +92,7 @@ type applyResult struct {
 // apply updates the state from an update. It decides whether the pod terminates, and with which grace period.
 func (s *state) apply(u *Update, known *v1.Pod, now time.Time) applyResult {
 	var out applyResult
+	s.noteForce(u)
 	if s.firstSeen.IsZero() {
 		s.firstSeen = now
 	}
@@ -93,15 +108,26 @@ func (s *state) apply(u *Update, known *v1.Pod, now time.Time) applyResult {
 	}
 	before := s.grace
 	if out.becameTerminating {
-		s.grace.Period = graceOf(u, known)
-	} else if setsGrace(u) {
-		s.grace.Period = min(s.grace.Period, graceOf(u, known))
+		s.grace.Period = s.graceOf(u, known)
+	} else if s.setsGrace(u) {
+		s.grace.Period = min(s.grace.Period, s.graceOf(u, known))
 	}
 	if !u.Deadline.IsZero() && (s.grace.Deadline.IsZero() || u.Deadline.Before(s.grace.Deadline)) {
 		s.grace.Deadline = u.Deadline
 	}
 	out.shortened = s.grace != before && !out.becameTerminating
 	return out
+}
+
+// noteForce classifies the first update that shows a forced deletion. Later ones repeat it.
+func (s *state) noteForce(u *Update) {
+	switch {
+	case s.force != notForced || !u.forced():
+	case u.linkDown || s.firstSeen.IsZero():
+		s.force = forceMissed
+	default:
+		s.force = forceSeen
+	}
 }
 
 func requestsTermination(u *Update) bool {
@@ -112,13 +138,20 @@ func requestsTermination(u *Update) bool {
 }
 
 // setsGrace reports whether an update has a grace period of its own, as opposed to that of the pod's spec.
-func setsGrace(u *Update) bool {
+func (s *state) setsGrace(u *Update) bool {
+	if u.forced() {
+		return s.force == forceSeen
+	}
 	return u.Grace != nil || u.Pod != nil && u.Pod.DeletionGracePeriodSeconds != nil
 }
 
 // graceOf returns the grace period that an update requests, at least minGrace.
-func graceOf(u *Update, known *v1.Pod) time.Duration {
+func (s *state) graceOf(u *Update, known *v1.Pod) time.Duration {
 	switch {
+	case u.forced() && s.force == forceSeen:
+		return minGrace
+	case u.forced():
+		return max(podrules.Seconds(ptr.Deref(u.Pod.Spec.TerminationGracePeriodSeconds, v1.DefaultTerminationGracePeriodSeconds)), minGrace)
 	case u.Grace != nil:
 		return max(*u.Grace, minGrace)
 	case u.Pod != nil, known != nil:

@@ -9,6 +9,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -48,6 +49,11 @@ type Update struct {
 	Grace *time.Duration
 	// Deadline, unless it is zero, ends the grace period of a Kill even if an outage has taken part of it.
 	Deadline time.Time
+	// Removed marks the Kill of a pod whose API object is gone.
+	Removed bool
+
+	// linkDown is set if the host was unreachable when a forced deletion arrived.
+	linkDown bool
 }
 
 // Grace is the time that a pod gets to terminate. The fields are those of termination.Request.
@@ -57,6 +63,11 @@ type Grace struct {
 }
 
 func (u *Update) terminal() bool { return u.Pod != nil && podrules.Terminal(u.Pod.Status.Phase) }
+
+// forced reports whether the update's grace period comes from a forced deletion.
+func (u *Update) forced() bool {
+	return u.Removed || u.Grace == nil && u.Pod != nil && ptr.Deref(u.Pod.DeletionGracePeriodSeconds, 1) == 0
+}
 
 func (u *Update) orphan() bool { return u.Pod == nil && u.Runtime != nil }
 

@@ -24,6 +24,8 @@ import (
 type Options struct {
 	Cache Cache
 	Clock clock.WithTicker
+	// LinkDown returns an error while the host is unreachable. It must not block, and may be nil.
+	LinkDown func() error
 	// Warn records the kubelet's FailedSync event when a pod's runtime status cannot be determined. It may be nil.
 	Warn       func(pod *v1.Pod, reason, message string)
 	Logger     *slog.Logger
@@ -81,6 +83,7 @@ func (w *Workers) Wait() { w.wg.Wait() }
 // Update passes an update to the pod's worker, which it starts if necessary. It never blocks. Updates for a finished pod are dropped.
 func (w *Workers) Update(u Update) {
 	now := w.opts.Clock.Now()
+	u.linkDown = u.forced() && w.opts.LinkDown != nil && w.opts.LinkDown() != nil
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.ctx.Err() != nil {

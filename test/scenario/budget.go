@@ -4,6 +4,7 @@
 package scenario
 
 import (
+	"slices"
 	"time"
 
 	"k8s.io/utils/ptr"
@@ -76,8 +77,31 @@ func (p *podFacts) grace() time.Duration {
 	return time.Duration(ptr.Deref(p.spec.Spec.TerminationGracePeriodSeconds, 0)) * time.Second
 }
 
+// longestGrace returns the longest of the periods in the pod's spec and in its deletions.
+func (p *podFacts) longestGrace() time.Duration {
+	longest := p.grace()
+	for _, a := range p.deletions {
+		longest = max(longest, a.grace)
+	}
+	return longest
+}
+
+// missedForce reports whether a node may take the pod's forced deletion for one during an outage: the link was down when the node learned
+// of it, or the node is a later process.
+func (g *Guard) missedForce(p *podFacts, now time.Duration) bool {
+	i := slices.IndexFunc(p.deletions, func(a deletion) bool { return a.grace == 0 })
+	if i < 0 {
+		return false
+	}
+	at := p.deletions[i].at
+	return g.disconnections.lost(at, min(g.deletionKnownBy(p, i), now)) || g.outages[sideNode].lost(at, now)
+}
+
 // maxGrace returns the longest grace period that a node may assume: that of the spec, until the node can know of a deletion.
 func (g *Guard) maxGrace(p *podFacts, at time.Duration) time.Duration {
+	if g.missedForce(p, at) {
+		return p.longestGrace()
+	}
 	own := p.grace()
 	upper, known := own, false
 	for i, a := range p.deletions {
@@ -154,6 +178,9 @@ func (g *Guard) deadline(p *podFacts, now time.Duration) time.Duration {
 	}
 	deadline := never
 	for i, a := range p.deletions {
+		if g.missedForce(p, now) {
+			a.grace = p.longestGrace()
+		}
 		if begin := max(g.deletionKnownBy(p, i), started); begin <= now {
 			deadline = min(deadline, begin+relistDelay+a.grace+g.refundable(begin, now))
 		}

@@ -80,6 +80,16 @@ func (g *gate) mend() {
 	g.down = false
 }
 
+// linkDown returns an error between cut and mend.
+func (g *gate) linkDown() error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.down {
+		return errUnreachable
+	}
+	return nil
+}
+
 // call runs an effect, subject to any matching fault.
 func (g *gate) call(ctx context.Context, method string, uid types.UID, effect func(context.Context) error) error {
 	if direct := effect; g.route != nil {

@@ -225,7 +225,7 @@ func (w *World) StartNode() {
 	client := cri.NewClient(nodeConn{w.Runtime.Conn(), w, n}, cri.ClientOptions{Identity: identity})
 	o := lifecycle.Options{
 		Source: w.API.source(), Runtime: client, Host: nodeHost{w.Host, w, n}, Machine: Machine{}, LastSeen: w.LastSeen, Objects: Objects{},
-		Sink: nodeSink{w.API, w, n}, Recorder: recorder{w, n}, Identity: identity, Node: noNode,
+		Sink: nodeSink{w.API, w, n}, Recorder: recorder{w, n}, Identity: identity, Node: noNode, LinkDown: w.Host.linkDown,
 		Settings: settings.Pods{ClusterDomain: "cluster.local", MaxPods: 110}, Clock: clock.RealClock{}, Logger: w.logger,
 	}
 	o.Batches = batch.Unbatched(client)

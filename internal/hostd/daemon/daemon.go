@@ -102,8 +102,10 @@ func (o *Options) serveClaims(ctx context.Context, upgrade *upgradehost.Service)
 	}
 	machine := Machine{Socket: o.Stack.Socket, RootDir: o.Stack.RootDir, PodLogsDir: o.Stack.PodLogsDir, Clock: o.Stack.Clock}
 	membership := machine.Membership()
+	former := &formerNode{options: o, machine: machine, member: membership}
+	membership.RemoveNode = former.remove
 	membership.WhileWaiting = o.serveStatusWithoutSlot
-	return membership.Serve(ctx, o.Stack.Logger, o.run)
+	return membership.Serve(ctx, o.Stack.Logger, former.serve)
 }
 
 // run serves nodes until ctx is canceled. It calls revoked if the node reports that the host's certificate was revoked.

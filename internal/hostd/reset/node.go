@@ -15,7 +15,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
 
-// stopGrace is the time between the stop signal and the kill. No node is left to run hooks or to supply a pod's grace period.
+// stopGrace is the time between the stop signal and the kill for a container that still runs. A drain, or the host process that has lost
+// its slot, has run the hooks before.
 const stopGrace = 5 * time.Second
 
 // RemoveNode removes the offline checkpoint, the pods and the pod network of a node that no longer exists, so that the host can become

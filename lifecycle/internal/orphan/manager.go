@@ -44,8 +44,8 @@ type Options struct {
 	Stop func(ctx context.Context, pod *podworker.RuntimePod, deadline time.Time) error
 	// Collect garbage-collects one pod.
 	Collect func(ctx context.Context, uid types.UID) error
-	// Grace is the grace period for strays and for orphans other than static pods.
-	Grace time.Duration
+	// StrayGrace is the grace period for strays.
+	StrayGrace time.Duration
 	// Killed counts the running orphans that were killed.
 	Killed prometheus.Counter
 	Clock  clock.PassiveClock
@@ -120,13 +120,11 @@ func replaces(pod *v1.Pod, old pleg.PodRecord) bool {
 }
 
 // Kill hands a running orphan to a pod worker for termination, unless the pod has become desired. It does not query the API server.
+// The pod gets its own grace period, because it was deleted while no node process could act on that.
 func (m *Manager) Kill(p pleg.PodRecord) {
-	grace := m.opts.Grace
-	if p.Static { // a static pod cannot be force-deleted, so it keeps its own grace period
-		observed, _ := m.opts.PLEG.Get(p.UID) // returns the last good observation on error
-		pod, _ := cri.RestorePod(observed)    // termination reports unreadable annotations
-		grace = podrules.GracePeriod(pod, v1.DefaultTerminationGracePeriodSeconds*time.Second)
-	}
+	observed, _ := m.opts.PLEG.Get(p.UID) // returns the last good observation on error
+	pod, _ := cri.RestorePod(observed)    // termination reports unreadable annotations
+	grace := podrules.GracePeriod(pod, v1.DefaultTerminationGracePeriodSeconds*time.Second)
 	m.opts.Pods.ClaimOrphan(p.UID, func() {
 		m.opts.Logger.Info("Killing orphaned pod", "grace", grace, "pod", p.Namespace+"/"+p.Name, "uid", p.UID)
 		m.opts.Killed.Inc()
@@ -193,7 +191,7 @@ func (m *Manager) stopStray(ctx context.Context, p pleg.PodRecord) {
 	}
 	log := m.opts.Logger.With("pod", p.Namespace+"/"+p.Name, "uid", p.UID)
 	log.Info("Stopping stray containers of a terminated pod")
-	if err := m.opts.Stop(ctx, runtimePod(p), m.opts.Clock.Now().Add(m.opts.Grace)); err != nil && ctx.Err() == nil {
+	if err := m.opts.Stop(ctx, runtimePod(p), m.opts.Clock.Now().Add(m.opts.StrayGrace)); err != nil && ctx.Err() == nil {
 		log.Warn("Failed to stop stray containers of a terminated pod", "error", err, "again_in", cleanupRetryDelay)
 		m.retryAfter(p, cleanupRetryDelay)
 	}

@@ -36,11 +36,12 @@ spec:
     metadata: {labels: {site: SITE}}
     spec:
       nodeSelector: {site: SITE}
-      terminationGracePeriodSeconds: 1
+      terminationGracePeriodSeconds: 4
       tolerations: [{operator: Exists, effect: NoExecute}]
       volumes: [{name: data, VOLUME}]
       containers:
-        - {name: main, image: ` + images.Busybox + `, imagePullPolicy: IfNotPresent, command: [sleep, 1d], volumeMounts: [{name: data, mountPath: /data}]}
+        - {name: main, image: ` + images.Busybox + `, imagePullPolicy: IfNotPresent, command: [sleep, 1d], volumeMounts: [{name: data, mountPath: /data}],
+           lifecycle: {preStop: {exec: {command: [sh, -c, sleep 2; touch /data/saved]}}}}
 `
 
 // boundVolume is a PersistentVolume NAME with the fields SOURCE, and its claim.
@@ -112,7 +113,7 @@ func startShops(t *testing.T) *shops {
 		`[{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [%s]}]}]}}`, data, s.paris.Node()))
 	s.create(t, siteWorkload, "SITE", "paris", "VOLUME", "persistentVolumeClaim: {claimName: paris}")
 	s.create(t, siteWorkload, "SITE", "rome", "VOLUME", "emptyDir: {}")
-	s.create(t, siteWorkload, "SITE", "berlin", "VOLUME", "emptyDir: {}")
+	s.create(t, siteWorkload, "SITE", "berlin", "VOLUME", fmt.Sprintf("hostPath: {path: %q}", s.berlin.Dir()))
 	s.awaitSite(t, "paris", s.paris)
 	s.awaitSite(t, "rome", s.rome)
 	s.awaitSite(t, "berlin", s.berlin)
@@ -166,6 +167,9 @@ func (s *shops) replaceBerlin(t *testing.T) {
 	s.awaitSite(t, "berlin", winner)
 	if runningOn(t, s.berlin) != "" || runningOn(t, winner) != containers {
 		t.Error("the old machine still runs a pod, or has disturbed the new one")
+	}
+	if _, err := os.Stat(filepath.Join(s.berlin.Dir(), "saved")); err != nil {
+		t.Errorf("the old machine has not run the preStop hook to its end: %v", err)
 	}
 }
 
