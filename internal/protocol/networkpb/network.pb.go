@@ -2062,6 +2062,7 @@ type Frame struct {
 	//	*Frame_Ping
 	//	*Frame_Pong
 	//	*Frame_Report
+	//	*Frame_SourceGone
 	Kind          isFrame_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2201,6 +2202,15 @@ func (x *Frame) GetReport() *Report {
 	return nil
 }
 
+func (x *Frame) GetSourceGone() bool {
+	if x != nil {
+		if x, ok := x.Kind.(*Frame_SourceGone); ok {
+			return x.SourceGone
+		}
+	}
+	return false
+}
+
 type isFrame_Kind interface {
 	isFrame_Kind()
 }
@@ -2236,7 +2246,7 @@ type Frame_Fin struct {
 }
 
 type Frame_Abort struct {
-	// Ends both directions.
+	// Ends both directions, after the data that precedes it.
 	Abort Reason `protobuf:"varint,8,opt,name=abort,proto3,enum=tombolo.network.v1.Reason,oneof"`
 }
 
@@ -2253,6 +2263,12 @@ type Frame_Pong struct {
 type Frame_Report struct {
 	// Reports events that only the host observes.
 	Report *Report `protobuf:"bytes,11,opt,name=report,proto3,oneof"`
+}
+
+type Frame_SourceGone struct {
+	// Reports that no pod has the source address of a TCP flow any more. The node repeats it while that holds. A host of release 0.11
+	// ignores it, and ends the flow when the address has not responded for 195 s.
+	SourceGone bool `protobuf:"varint,12,opt,name=source_gone,json=sourceGone,proto3,oneof"`
 }
 
 func (*Frame_Open) isFrame_Kind() {}
@@ -2274,6 +2290,8 @@ func (*Frame_Ping) isFrame_Kind() {}
 func (*Frame_Pong) isFrame_Kind() {}
 
 func (*Frame_Report) isFrame_Kind() {}
+
+func (*Frame_SourceGone) isFrame_Kind() {}
 
 // Open describes a flow as the pod addressed it.
 type Open struct {
@@ -2564,7 +2582,7 @@ const file_network_proto_rawDesc = "" +
 	"\x02id\x18\x02 \x01(\fR\x02id\x12\x16\n" +
 	"\x06resume\x18\x03 \x01(\bR\x06resume\x12'\n" +
 	"\x0ftimeout_seconds\x18\x04 \x01(\rR\x0etimeoutSeconds\x12\x10\n" +
-	"\x03key\x18\x05 \x01(\fR\x03key\"\xe3\x02\n" +
+	"\x03key\x18\x05 \x01(\fR\x03key\"\x86\x03\n" +
 	"\x05Frame\x12\x12\n" +
 	"\x04flow\x18\x01 \x01(\x04R\x04flow\x12.\n" +
 	"\x04open\x18\x02 \x01(\v2\x18.tombolo.network.v1.OpenH\x00R\x04open\x12\x18\n" +
@@ -2577,7 +2595,9 @@ const file_network_proto_rawDesc = "" +
 	"\x04ping\x18\t \x01(\bH\x00R\x04ping\x12\x14\n" +
 	"\x04pong\x18\n" +
 	" \x01(\bH\x00R\x04pong\x124\n" +
-	"\x06report\x18\v \x01(\v2\x1a.tombolo.network.v1.ReportH\x00R\x06reportB\x06\n" +
+	"\x06report\x18\v \x01(\v2\x1a.tombolo.network.v1.ReportH\x00R\x06report\x12!\n" +
+	"\vsource_gone\x18\f \x01(\bH\x00R\n" +
+	"sourceGoneB\x06\n" +
 	"\x04kind\"z\n" +
 	"\x04Open\x128\n" +
 	"\bprotocol\x18\x01 \x01(\x0e2\x1c.tombolo.network.v1.ProtocolR\bprotocol\x12\x16\n" +
@@ -2751,6 +2771,7 @@ func file_network_proto_init() {
 		(*Frame_Ping)(nil),
 		(*Frame_Pong)(nil),
 		(*Frame_Report)(nil),
+		(*Frame_SourceGone)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

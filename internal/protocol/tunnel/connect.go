@@ -25,10 +25,10 @@ func (f *Flow) Connect(dialer net.Dialer, to netip.AddrPort) {
 
 func (f *Flow) dial(dialer net.Dialer, to netip.AddrPort) (net.Conn, error) {
 	dialer.Timeout, dialer.KeepAlive = dialTimeout, time.Minute
-	ctx := f.ctx
 	// An abort does not cancel a UDP dial, so that the datagrams received before the abort are still delivered.
-	if !f.isStream() {
-		ctx = context.WithoutCancel(ctx)
+	ctx := context.WithoutCancel(f.ctx)
+	if f.isStream() {
+		ctx, dialer.Control = f.ctx, ResetOnClose(dialer.Control)
 	}
 	return dialer.DialContext(ctx, f.Protocol.Network(), to.String())
 }
@@ -88,10 +88,11 @@ func (f *Flow) Splice(next *Flow) {
 	f.Confirm()
 	var copying sync.WaitGroup
 	for from, to := range map[*Flow]*Flow{f: next, next: f} {
-		// An abort is also propagated to the other hop by a timer, because the copying goroutine misses it after a half-close or while it
-		// is blocked by flow control.
-		defer context.AfterFunc(from.ctx, func() { f.session.opts.Clock.AfterFunc(drainTimeout, func() { to.Abort(from.reason()) }) })()
+		// The copying goroutine misses an abort after a half-close, or while it is blocked by flow control.
+		abortNext := func() { to.Abort(from.reason()) }
+		defer context.AfterFunc(from.lifetime, func() { f.session.opts.Clock.AfterFunc(drainTimeout, abortNext) })()
 		if from.isStream() {
+			defer context.AfterFunc(from.ctx, func() { to.abortAfterFlush(from.reason()) })()
 			from.forwardKeepAlive(to)
 		}
 		copying.Go(func() { from.copyToFlow(to) })

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
@@ -42,10 +43,11 @@ func TestForwardStopsWhenTheClientDisconnects(t *testing.T) {
 	for name, tc := range map[string]struct {
 		backend func(*Flow)
 		before  func(*Flow)
+		within  time.Duration
 	}{
-		"before the confirmation":         {func(f *Flow) { <-f.Context().Done() }, func(*Flow) {}},
-		"after a half-close":              {hold, (*Flow).CloseWrite},
-		"while the backend does not read": {hold, func(f *Flow) { go flood(f) }},
+		"before the confirmation":         {func(f *Flow) { <-f.Context().Done() }, func(*Flow) {}, 0},
+		"after a half-close":              {hold, (*Flow).CloseWrite, 0},
+		"while the backend does not read": {hold, func(f *Flow) { go flood(f) }, (flushSweeps + 1) * sweepPeriod},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -54,7 +56,7 @@ func TestForwardStopsWhenTheClientDisconnects(t *testing.T) {
 				tc.before(flow)
 				synctest.Wait()
 				flow.Close()
-				elapse(2 * drainTimeout)
+				elapse(tc.within)
 				if len(relay.Flows()) > 0 {
 					t.Error("the relay keeps the flow")
 				}

@@ -23,6 +23,14 @@
 // time, and its last owner, the link's codec or the socket's writer, recycles it. Shorter payloads are allocated at their size, so the
 // limits count the real memory. The relay and the link's socket use package rawio, whose nonblocking system calls bypass the Go scheduler.
 //
+// # The end of a flow
+//
+// A relay acknowledges data before the remote application has it, so it must deliver that data whatever becomes of the sender. A FIN and
+// an abort both follow the flow's data. If one application is lost, because it resets, stops responding or its pod is deleted, the flow
+// flushes: each hop passes on what it holds, and the last one resets its socket only when the receiver has acknowledged everything. A
+// lost application's socket is emptied and closed at once, so the next owner of its address gets nothing. A flush ends early only with
+// its Session, beyond Limits.Stalled, or if the receiver does not read (flushSweeps, flushWritingSweeps).
+//
 // # Resumption
 //
 // A Resumable sends over several connections, called carriers: the main carrier, which is a streaming RPC on the link's gRPC connection,

@@ -173,7 +173,7 @@ func (s *Session) busy() bool {
 	defer s.mu.Unlock()
 	pending := s.undelivered()
 	for _, f := range s.flows {
-		if !f.drains() || f.err != nil {
+		if !f.drains() || !f.isLive() {
 			continue
 		}
 		if f.opened {

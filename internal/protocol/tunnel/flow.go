@@ -52,6 +52,10 @@ type Flow struct {
 	ctx     context.Context
 	cancel  context.CancelFunc
 	changed sync.Cond
+	// lifetime outlasts ctx while the flow flushes the data that preceded the peer's abort.
+	lifetime    context.Context
+	endLifetime context.CancelFunc
+	flush       *flush // nil unless the flow is flushing
 
 	opened, closed       bool
 	finSent, finReceived bool
@@ -70,6 +74,8 @@ type Flow struct {
 	watch func()
 	// keepAliveSent is set once the local application is known to use TCP keepalive, and keepAliveReceived once the remote one is.
 	keepAliveSent, keepAliveReceived bool
+	// sourceGone is set by the peer's SourceGone, until the relay's next periodic check.
+	sourceGone bool
 
 	// The flow's send state.
 	credit int
@@ -94,20 +100,27 @@ type Flow struct {
 // Context is canceled when the flow is aborted or closed.
 func (f *Flow) Context() context.Context { return f.ctx }
 
+// Lifetime is canceled when no more of the flow's data will be delivered. That is later than Context if the peer aborts a TCP flow.
+func (f *Flow) Lifetime() context.Context { return f.lifetime }
+
+// isLive reports whether the flow is open or still flushes.
+func (f *Flow) isLive() bool { return f.err == nil || f.flush != nil }
+
 func (f *Flow) isStream() bool { return f.Protocol == networkpb.Protocol_PROTOCOL_TCP }
 
 // isIdle reports whether the flow has transferred no data for the last 2 to 3 s.
 func (f *Flow) isIdle() bool { return f.idleSweeps > stalledSweeps }
 
 // holdsData reports whether a TCP flow has unread or unsent data. A queued FIN alone does not count, because it pins no socket buffer.
+// An aborted flow that still flushes has data in its socket.
 func (f *Flow) holdsData() bool {
-	return f.buffered > 0 || f.credit == 0 || f.queued > frameOverhead
+	return f.err != nil || f.buffered > 0 || f.credit == 0 || f.queued > frameOverhead
 }
 
 // isStalled reports whether an open TCP flow has had unread or unsent data for 2 to 3 s without making progress. It checks the data's age
 // as well as the idle time, because a long-idle flow would otherwise count as stalled as soon as a message arrives.
 func (f *Flow) isStalled() bool {
-	return f.err == nil && f.isIdle() && f.holdsData() && f.heldSweeps > stalledSweeps
+	return f.isLive() && f.isIdle() && f.holdsData() && f.heldSweeps > stalledSweeps
 }
 
 // Confirm reports to the opener that the destination accepted the flow.
@@ -170,8 +183,8 @@ func (f *Flow) enqueueData(data []byte) {
 	f.session.opts.Metrics.sent.Add(float64(len(data)))
 }
 
-// Receive returns the next stream data or datagram. It returns io.EOF after the peer's half-close. Data that arrived before an
-// abort is returned before the error.
+// Receive returns the next stream data or datagram. It returns io.EOF after the peer's half-close, even if an abort followed. Data
+// that arrived before an abort is returned before the error.
 func (f *Flow) Receive() ([]byte, error) {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
@@ -188,14 +201,14 @@ func (f *Flow) Receive() ([]byte, error) {
 	return data, nil
 }
 
-// awaitData blocks until the flow has received data. If no more can arrive, it returns the abort error, or io.EOF after a half-close.
+// awaitData blocks until the flow has received data. If no more can arrive, it returns io.EOF after a half-close, or the abort error.
 func (f *Flow) awaitData() error {
 	for len(f.inbox) == 0 {
 		switch {
+		case f.finReceived && !f.closed: // Close discards the unread data
+			return io.EOF
 		case f.err != nil:
 			return f.err
-		case f.finReceived:
-			return io.EOF
 		}
 		f.changed.Wait()
 	}
@@ -204,6 +217,9 @@ func (f *Flow) awaitData() error {
 
 // consume records that the reader has taken bytes from a TCP flow's receive buffer, and returns credit to the sender if that is due.
 func (f *Flow) consume(bytes int) {
+	if f.discardsInput() {
+		return // dropInput has already counted these bytes
+	}
 	f.idleSweeps = 0
 	f.buffered -= bytes
 	f.unreturned += bytes
@@ -217,23 +233,15 @@ func (f *Flow) CloseWrite() {
 	if f.err == nil && !f.finSent {
 		f.finSent = true
 		f.session.out.enqueue(f, &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Fin{Fin: true}})
+		f.abortIfFlushed()
 	}
 }
 
-// Abort ends both directions after the data that is already queued. It does nothing if the flow has ended.
+// Abort ends both directions after the data that is already queued. The peer is not notified if the flow has already ended.
 func (f *Flow) Abort(reason networkpb.Reason) {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
 	f.abort(reason)
-}
-
-// AbortIfIdle is like Abort, but does nothing if the flow has transferred data in the last 2 to 3 s.
-func (f *Flow) AbortIfIdle(reason networkpb.Reason) {
-	f.session.mu.Lock()
-	defer f.session.mu.Unlock()
-	if f.isIdle() {
-		f.abort(reason)
-	}
 }
 
 // Close releases the flow, and aborts it unless both directions have ended. It is idempotent.
@@ -258,12 +266,19 @@ func (f *Flow) Close() {
 func (f *Flow) abort(reason networkpb.Reason) {
 	if f.err == nil {
 		f.session.out.enqueue(f, abortFrame(f.id, reason))
-		f.fail(reason)
 	}
+	f.fail(reason)
 }
 
-// fail aborts the flow locally, without notifying the peer.
+// fail aborts the flow locally, without notifying the peer, and ends its flush.
 func (f *Flow) fail(reason networkpb.Reason) {
+	f.setError(reason)
+	f.flush = nil
+	f.endLifetime()
+}
+
+// setError ends both directions. The first reason stays.
+func (f *Flow) setError(reason networkpb.Reason) {
 	if f.err == nil {
 		f.err = AbortError(reason)
 		f.session.opts.Metrics.aborted(reason, f.opened)
@@ -302,7 +317,9 @@ func (f *Flow) handle(frame *networkpb.Frame) error {
 	case *networkpb.Frame_Fin:
 		f.finReceived = true
 	case *networkpb.Frame_Abort:
-		f.fail(kind.Abort)
+		f.handleAbort(kind.Abort)
+	case *networkpb.Frame_SourceGone:
+		f.sourceGone = true
 	}
 	return nil
 }
@@ -318,6 +335,11 @@ func (f *Flow) buffer(data []byte) error {
 	f.buffered += len(data)
 	if f.buffered+f.unreturned > f.window {
 		return errors.New("data exceeds the flow's credit")
+	}
+	if f.discardsInput() {
+		f.flush.wrote = true
+		f.dropInput()
+		return nil
 	}
 	// Small payloads are merged, because each entry of the receive queue has a memory overhead that flow control does not count.
 	if last := len(f.inbox) - 1; last >= 0 && len(f.inbox[last])+len(data) <= smallFrame {

@@ -5,7 +5,6 @@ package tunnel
 
 import (
 	"net"
-	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -29,13 +28,14 @@ const (
 	deadAttempts = 3
 	// tickError covers the resolution of the times in TCP_INFO.
 	tickError = 100 * time.Millisecond
+	// goneSilence is how long a pod that the node reports as gone must also have been silent. The node's view can lag behind a new pod.
+	goneSilence = 2 * time.Second
 )
 
 // socketWatch polls TCP_INFO of a relayed socket to detect the application's keepalive probes, resets and a dead peer.
 type socketWatch struct {
 	flow      *Flow
-	conn      *net.TCPConn
-	raw       syscall.RawConn
+	socket    *socket
 	checkedAt time.Time // zero before the first check
 	segments  uint32
 	probing   bool
@@ -66,18 +66,25 @@ func (d *deadPeerDetector) observe(received bool, probes, retransmits uint8, lim
 }
 
 func (w *socketWatch) check() {
-	var info *unix.TCPInfo
-	var err error
-	if w.raw.Control(func(fd uintptr) { info, err = unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO) }) != nil || err != nil {
+	info, err := w.socket.info()
+	if err != nil {
 		return // the socket is closed
 	}
-	if info.State == unix.BPF_TCP_CLOSE && w.hasUnacknowledgedData() {
-		w.flow.abortIfHalfClosed()
+	// No read reports a reset that follows the socket's FIN, and the remote application would lose another write before it noticed. A reset
+	// without unacknowledged data was caused by the relay's own keepalive probe.
+	if info.State == unix.BPF_TCP_CLOSE && w.socket.hasUnacknowledgedData() {
+		w.flow.abortAfterFlush(networkpb.Reason_REASON_RESET)
 	}
 	now := time.Now() //nolint:forbidigo // the kernel's times follow the real clock
 	// A keepalive probe lies outside the TCP window, so it shows in TCP_INFO as an incoming segment that updates neither the time of the
 	// last ACK nor that of the last data.
 	quiet := time.Duration(min(info.Last_ack_recv, info.Last_data_recv)) * time.Millisecond
+	if w.flow.takeSourceGone() && quiet >= goneSilence {
+		// No abort follows the pod's FIN, because a backend whose write fails may not read the rest.
+		w.socket.sever(networkpb.Reason_REASON_UNKNOWN_SOURCE)
+		w.flow.discardInput()
+		return
+	}
 	received := quiet-tickError <= now.Sub(w.checkedAt)
 	probed := info.Segs_in != w.segments && !received
 	if probed {
@@ -86,7 +93,7 @@ func (w *socketWatch) check() {
 	w.checkedAt = now
 	w.segments = info.Segs_in
 	if !w.probing && w.flow.peerUsesKeepAlive() {
-		w.probing = w.conn.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Idle: probePeriod, Interval: probePeriod}) == nil
+		w.probing = w.socket.conn.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Idle: probePeriod, Interval: probePeriod}) == nil
 	}
 	limit := slowDeadSweeps
 	if w.probing {
@@ -95,26 +102,8 @@ func (w *socketWatch) check() {
 	// An incoming keepalive probe also proves that the socket's peer is alive. Responses alone are not reliable, because a kernel drops a
 	// probe without responding if a later acknowledgment overtakes it.
 	if w.detector.observe(received || probed, info.Probes, info.Retransmits, limit) {
-		w.flow.Abort(networkpb.Reason_REASON_TIMEOUT)
-	}
-}
-
-// hasUnacknowledgedData reports whether the socket's send queue is not empty. That distinguishes a reset caused by relayed data from one
-// caused by the relay's own keepalive probe. After the latter, a slow reader across the tunnel must still get the rest of the stream.
-func (w *socketWatch) hasUnacknowledgedData() bool {
-	bytes := 0
-	// The errors are ignored, because a closed socket has no unacknowledged data.
-	_ = w.raw.Control(func(fd uintptr) { bytes, _ = unix.IoctlGetInt(int(fd), unix.SIOCOUTQ) })
-	return bytes > 0
-}
-
-// abortIfHalfClosed propagates a TCP reset that arrived after the socket's FIN. The relay has stopped reading by then, so no read reports
-// the reset, and the remote application would lose another write before it noticed.
-func (f *Flow) abortIfHalfClosed() {
-	f.session.mu.Lock()
-	defer f.session.mu.Unlock()
-	if f.finSent && !f.finReceived {
-		f.abort(networkpb.Reason_REASON_RESET)
+		w.socket.sever(networkpb.Reason_REASON_TIMEOUT)
+		w.flow.abortAfterFlush(networkpb.Reason_REASON_TIMEOUT)
 	}
 }
 

@@ -211,6 +211,14 @@ func (s *Session) Idle() bool {
 	return s.idleSweeps > busySweeps
 }
 
+// LastSeen returns when the last frame arrived. A peer that still delivers the data of a flow that this end has closed sends one about
+// every second.
+func (s *Session) LastSeen() time.Time {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.lastSeen
+}
+
 func (s *Session) responsive() bool { return s.checkPeer(s.lastSeen.Add(pingAfter)) }
 
 // checkPeer reports whether the peer answers, and pings it if pingAt has passed.
@@ -240,6 +248,7 @@ func (s *Session) add(id uint64, t Target, local bool) *Flow {
 	}
 	f.changed.L = s.mu
 	f.ctx, f.cancel = context.WithCancel(context.Background())
+	f.lifetime, f.endLifetime = context.WithCancel(context.Background())
 	f.pod.flows++
 	s.carriesTCP = s.carriesTCP || f.isStream() && !t.IsDNS()
 	s.idleSweeps = 0

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"io"
 	"slices"
-	"syscall"
 
 	"golang.org/x/sys/unix"
 
@@ -36,29 +35,36 @@ const (
 )
 
 // upload sends a TCP socket's data to the flow. It holds no buffer while it waits, so an idle flow costs little memory.
-func (f *Flow) upload(raw syscall.RawConn) error {
+func (f *Flow) upload(s *socket) error {
 	var payloads [][]byte
 	var readErr error
 	chunks := 1
 	read := func(fd uintptr) (done bool) {
-		payloads, readErr = readChunks(fd, payloads[:0], chunks)
+		payloads, readErr = s.read(fd, payloads[:0], chunks)
 		return !errors.Is(readErr, unix.EAGAIN)
 	}
 	for {
-		if err := raw.Read(read); err != nil || readErr != nil {
+		if err := s.raw.Read(read); err != nil || readErr != nil {
 			return cmp.Or(err, readErr)
 		}
 		if chunks == 1 && len(payloads[0]) == chunkBytes && f.becomeFast() {
 			chunks = rawio.MaxBuffers
-			_ = sockopt.Set(raw, unix.SOL_SOCKET, unix.SO_RCVBUF, fastSocketBuffer)
+			_ = sockopt.Set(s.raw, unix.SOL_SOCKET, unix.SO_RCVBUF, fastSocketBuffer)
 		}
-		for _, data := range payloads {
-			if err := f.Send(data); err != nil {
-				return err
-			}
+		if err := f.sendAll(payloads); err != nil {
+			return err
 		}
 		clear(payloads)
 	}
+}
+
+func (f *Flow) sendAll(payloads [][]byte) error {
+	for _, data := range payloads {
+		if err := f.Send(data); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // becomeFast gives the flow enlarged buffers if its throughput and the memory budget allow, and reports whether it did. Such buffers take
@@ -105,12 +111,12 @@ func readChunks(fd uintptr, payloads [][]byte, count int) ([][]byte, error) {
 }
 
 // download writes the flow's data to a TCP socket. The data counts against the window until it is written.
-func (f *Flow) download(raw syscall.RawConn) error {
+func (f *Flow) download(s *socket) error {
 	var payloads [][]byte
 	var written int
 	var writeErr error
 	write := func(fd uintptr) (done bool) {
-		written, writeErr = rawio.Write(fd, payloads...)
+		written, writeErr = s.write(fd, payloads)
 		return !errors.Is(writeErr, unix.EAGAIN)
 	}
 	for {
@@ -119,7 +125,7 @@ func (f *Flow) download(raw syscall.RawConn) error {
 		if err != nil {
 			return err
 		}
-		if err := raw.Write(write); err != nil || writeErr != nil {
+		if err := s.raw.Write(write); err != nil || writeErr != nil {
 			return cmp.Or(err, writeErr)
 		}
 	}

@@ -20,15 +20,17 @@ const (
 	udpIdleSweeps       = 125
 )
 
-// sweep is the Session's periodic housekeeping. It returns the unused flow-control credit of idle senders, expires idle UDP flows, enforces
-// Limits.Stalled and sends the metrics report. It returns the flows' periodic callbacks, which the caller runs without the mutex.
+// sweep is the Session's periodic housekeeping. It returns the unused flow-control credit of idle senders, expires idle UDP flows and stuck
+// flushes, enforces Limits.Stalled and sends the metrics report. It returns the flows' periodic callbacks, which the caller runs without
+// the mutex.
 func (s *Session) sweep() (watches []func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.idleSweeps++
 	stalled := false
 	for _, f := range s.flows {
-		if f.err != nil {
+		f.limitFlush()
+		if !f.isLive() {
 			continue
 		}
 		f.idleSweeps++
@@ -49,12 +51,10 @@ func (s *Session) sweep() (watches []func()) {
 		if f.isStalled() {
 			stalled, s.account.stalled[f] = true, struct{}{}
 		}
-		if excess := min(f.credit-initialWindow, math.MaxInt32); excess > 0 && f.sent == 0 && f.queued == 0 {
-			f.credit -= excess
-			// The frame that returns unused credit must arrive before any later data. That data could make the receiver shrink its window,
-			// and then reject the returned credit as a protocol violation.
-			s.out.orderedControl(f, &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Release{Release: uint32(excess)}})
+		if f.outlastsPeer() {
+			s.responsive() // the ping shows the peer that it must not close the tunnel yet
 		}
+		f.releaseUnusedCredit()
 		f.sent = 0
 	}
 	if stalled {
@@ -64,4 +64,15 @@ func (s *Session) sweep() (watches []func()) {
 		s.out.control(&networkpb.Frame{Kind: &networkpb.Frame_Report{Report: report}})
 	}
 	return watches
+}
+
+// releaseUnusedCredit returns the credit beyond initialWindow if the flow has sent nothing since the last sweep.
+func (f *Flow) releaseUnusedCredit() {
+	excess := min(f.credit-initialWindow, math.MaxInt32)
+	if excess > 0 && f.err == nil && f.sent == 0 && f.queued == 0 {
+		f.credit -= excess
+		// The frame that returns unused credit must arrive before any later data. That data could make the receiver shrink its window, and
+		// then reject the returned credit as a protocol violation.
+		f.session.out.orderedControl(f, &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Release{Release: uint32(excess)}})
+	}
 }

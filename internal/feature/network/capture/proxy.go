@@ -98,7 +98,7 @@ func (p *Proxy) Close() {
 }
 
 func (p *Proxy) listen(version string) error {
-	config := net.ListenConfig{Control: transparent, KeepAlive: time.Minute}
+	config := net.ListenConfig{Control: tunnel.ResetOnClose(transparent), KeepAlive: time.Minute}
 	config.SetMultipathTCP(false)
 	address := fmt.Sprintf(":%d", router.ProxyPort)
 	listener, err := config.Listen(p.ctx, "tcp"+version, address)
@@ -134,7 +134,7 @@ func (p *Proxy) open(target tunnel.Target) (*tunnel.Flow, error) {
 	flow, err := p.opts.Open(target)
 	if err == nil {
 		stop := context.AfterFunc(p.ctx, flow.Close)
-		context.AfterFunc(flow.Context(), func() { stop() })
+		context.AfterFunc(flow.Lifetime(), func() { stop() })
 	}
 	return flow, err
 }

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/vishvananda/netlink"
+	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -179,6 +180,19 @@ func requireTransfer(t *testing.T, from, to net.Conn) {
 	must(t, err)
 }
 
+func checkAcknowledged(conn *net.TCPConn) error {
+	raw, err := conn.SyscallConn()
+	if err != nil {
+		return err
+	}
+	var bytes int
+	controlErr := raw.Control(func(fd uintptr) { bytes, err = unix.IoctlGetInt(int(fd), unix.SIOCOUTQ) })
+	if bytes > 0 {
+		return fmt.Errorf("%d bytes are unacknowledged", bytes)
+	}
+	return errors.Join(controlErr, err)
+}
+
 // outage is the length of the interruptions that flows must outlast.
 const outage = 45 * time.Second
 
@@ -213,6 +227,20 @@ func TestFlowTimeouts(t *testing.T) {
 		keepAlive(t, s.server)
 		s.pod.blackhole(t, s.frontend)
 		requireReset(t, s.server)
+	})
+	withSession("a dead client's upload outlasts keepalive and a busy server", func(t *testing.T, s *session) {
+		keepAlive(t, s.server)
+		must(t, s.server.SetReadBuffer(32<<10))
+		time.Sleep(8 * time.Second)
+		const size = 200_000
+		_, err := s.client.Write(make([]byte, size))
+		must(t, errors.Join(err, s.client.CloseWrite()))
+		m.eventually(func() error { return checkAcknowledged(s.client) })
+		s.pod.blackhole(t, s.frontend)
+		time.Sleep(outage - 8*time.Second)
+		if received, err := io.Copy(io.Discard, s.server); received != size || err != nil {
+			t.Errorf("received %d of %d bytes, and %v", received, size, err)
+		}
 	})
 	withSession("keepalive spares a server that does not read", func(t *testing.T, s *session) {
 		keepAlive(t, s.client)

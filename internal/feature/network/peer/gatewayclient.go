@@ -91,18 +91,28 @@ func (c *GatewayClient) CloseWhenUnused() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.closing = true
-	c.cancelIfUnused()
+	if c.ctx.Err() != nil {
+		return
+	}
+	c.running.Go(func() {
+		for backoff.Sleep(c.ctx, c.opts.Clock, confirmTimeout/3) {
+			if c.unused() {
+				c.cancel()
+			}
+		}
+	})
 }
 
-// cancelIfUnused closes the client if no flow is open, after a delay that lets the last flow's final frames reach the gateway. The caller
-// must hold the mutex.
-func (c *GatewayClient) cancelIfUnused() {
+// unused reports whether all flows ended so long ago that their final frames have reached the gateways.
+func (c *GatewayClient) unused() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	for _, link := range c.links {
-		if link.inUse() {
-			return
+		if !link.idleFor(confirmTimeout) {
+			return false
 		}
 	}
-	c.opts.Clock.AfterFunc(confirmTimeout, c.cancel)
+	return true
 }
 
 // Forward relays a flow through the gateway at the given address until the flow closes. If there is no such gateway, or it does not serve
@@ -114,7 +124,7 @@ func (c *GatewayClient) Forward(flow *tunnel.Flow, gateway netip.AddrPort, targe
 		flow.Abort(networkpb.Reason_REASON_LINK_DOWN)
 		return
 	}
-	defer c.release(link, flow)
+	defer link.release(flow)
 	ctx := flow.Context()
 	// An abort does not cancel the forwarding of a UDP flow, so that the datagrams received before the abort are still delivered.
 	if flow.Protocol != networkpb.Protocol_PROTOCOL_TCP {
@@ -196,15 +206,6 @@ func (c *GatewayClient) acquire(gateway netip.AddrPort) *gatewayLink {
 	return link
 }
 
-func (c *GatewayClient) release(link *gatewayLink, flow *tunnel.Flow) {
-	link.release(flow)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.closing {
-		c.cancelIfUnused()
-	}
-}
-
 // maintain keeps the connection to a gateway up, redialing with backoff, until no flow has used it for idleTimeout.
 func (c *GatewayClient) maintain(gateway netip.AddrPort, link *gatewayLink) {
 	ctx, cancel := context.WithCancel(c.ctx)
@@ -225,7 +226,7 @@ func (c *GatewayClient) maintain(gateway netip.AddrPort, link *gatewayLink) {
 func (c *GatewayClient) removeIfIdle(gateway netip.AddrPort) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.links[gateway].idle() {
+	if !c.links[gateway].idleFor(idleTimeout) {
 		return false
 	}
 	delete(c.links, gateway)

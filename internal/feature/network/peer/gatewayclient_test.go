@@ -25,6 +25,9 @@ import (
 
 const ownPod, viaGateway = "10.251.1.2", "gateway: hello"
 
+// busyPort is that of a pod that has not read a flow's data when the flow is aborted.
+const busyPort = 81
+
 // lastHopBed is a host's tunnel to a node, and a gateway on the loopback interface. Neither dials a destination: both echo with a prefix.
 type lastHopBed struct {
 	*testing.T
@@ -94,6 +97,9 @@ func (b *lastHopBed) startGateway(user string) netip.AddrPort {
 					return
 				}
 				echoWith(flow, "gateway: ")
+				if flow.Destination.Port() == busyPort {
+					<-flow.Lifetime().Done()
+				}
 			},
 		})
 	})
@@ -240,6 +246,29 @@ func TestReplacedGatewayClientClosesAfterItsLastFlow(t *testing.T) {
 		return b.client.ctx.Err() != nil, nil
 	}))
 	b.client.running.Wait()
+}
+
+func TestReplacedGatewayClientWaitsWhileTheGatewayDelivers(t *testing.T) {
+	t.Parallel()
+	clk := clocktesting.NewFakeClock(time.Now())
+	b := newLastHopBed(t, gatewayUser, clk)
+	flow := b.send(networkpb.Protocol_PROTOCOL_TCP, ownPod, busyPort)
+	b.expect(flow, viaGateway)
+	link := b.client.acquire(b.address)
+	session, err := link.await(t.Context(), flow)
+	must(t, err)
+	link.release(nil)
+	b.client.CloseWhenUnused()
+	flow.Close()
+	for range 4 {
+		clk.Step(confirmTimeout / 2)
+		err := wait.PollUntilContextTimeout(b.client.ctx, time.Millisecond, 30*time.Second, true, func(context.Context) (bool, error) {
+			return session.LastSeen().Equal(clk.Now()), nil
+		})
+		if err != nil {
+			t.Fatalf("the connection did not stay in use: %v", err)
+		}
+	}
 }
 
 func TestPatienceDependsOnTheFirstResponse(t *testing.T) {

@@ -100,16 +100,13 @@ func (l *gatewayLink) release(flow *tunnel.Flow) {
 	delete(l.bypassing, flow)
 }
 
-func (l *gatewayLink) inUse() bool {
+// idleFor reports whether neither end has had a flow for that time. The gateway keeps one until its pod has received the data, which the
+// end of the connection would discard.
+func (l *gatewayLink) idleFor(d time.Duration) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.flows > 0
-}
-
-func (l *gatewayLink) idle() bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.flows == 0 && l.clock.Since(l.usedAt) >= idleTimeout
+	silent := l.session == nil || l.clock.Since(l.session.LastSeen()) >= d
+	return silent && l.flows == 0 && l.clock.Since(l.usedAt) >= d
 }
 
 func (l *gatewayLink) setConnected(session *tunnel.Session) {

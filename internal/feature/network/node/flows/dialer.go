@@ -182,7 +182,7 @@ func (d *Dialer) Prune() {
 	maps.DeleteFunc(d.sticky, func(c client, s stickiness) bool { return gone(c) || now.After(s.expires) })
 	for flow, endpoint := range d.endpoints {
 		if gone(client{flow.Source.Addr(), destinationOf(flow)}) {
-			flow.AbortIfIdle(networkpb.Reason_REASON_UNKNOWN_SOURCE)
+			flow.SourceGone()
 		} else if flow.Protocol == networkpb.Protocol_PROTOCOL_UDP && endpoint != flow.Destination {
 			if backends, _ := lookup(table, destinationOf(flow)); !slices.Contains(backends.Addresses, endpoint) {
 				flow.Abort(networkpb.Reason_REASON_UNSPECIFIED)

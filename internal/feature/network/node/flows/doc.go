@@ -11,5 +11,6 @@
 // its source may be such a pod. A flow to an endpoint waits until the pod cache has that pod, whose policies are unknown until then.
 // A flow of one of the node's own pods waits while the policies have another pod's UID for its IP.
 //
-// An open connection continues when its endpoint or its Service is removed.
+// An open connection continues when its endpoint or its Service is removed. When its client pod is gone, the host closes that pod's
+// socket, and the endpoint still gets all that the pod has sent.
 package flows

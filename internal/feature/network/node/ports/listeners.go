@@ -92,7 +92,7 @@ func (l *Listeners) listen(ctx context.Context, port services.Port) (io.Closer, 
 			Destination: netip.AddrPortFrom(netip.IPv4Unspecified(), port.Number),
 		})
 	}
-	config := net.ListenConfig{KeepAlive: time.Minute}
+	config := net.ListenConfig{KeepAlive: time.Minute, Control: tunnel.ResetOnClose(nil)}
 	if port.Protocol == networkpb.Protocol_PROTOCOL_UDP {
 		conn, err := config.ListenPacket(ctx, "udp", address)
 		if err != nil {
@@ -136,8 +136,7 @@ func (l *Listeners) serveTCP(ctx context.Context, listener *net.TCPListener, ope
 				flow.RelayTCP(conn)
 				return
 			}
-			_ = conn.SetLinger(0)
-			conn.Close()
+			conn.Close() // sends a reset
 		})
 	}
 }
