@@ -84,7 +84,7 @@ func (o *poolOptions) addFlags(fs *pflag.FlagSet) {
 		"pool's other node processes, which dial this port at --node-ip"+onlyPool)
 	fs.Var(&o.releaseAfter, "pool-release-after", "how long a host may stay disconnected before the pool deletes its Node, revokes its "+
 		"certificate and frees its place for another host. The default is \"never\", which --offline requires, or 10m in a pool with an "+
-		"autoscaler or --pool-provider-id-prefix"+onlyPool)
+		"autoscaler or --pool-provider-id-prefix. Without an autoscaler, the default spares a Node with a StatefulSet's pod"+onlyPool)
 	fs.Lookup("pool-release-after").Annotations = map[string][]string{settings.OwnRemedy: {"must be a duration, e.g. 90s or 24h, or never"}}
 	fs.StringVar(&o.idPrefix, "pool-provider-id-prefix", "", "prefix, e.g. aws:///, that the --provider-id of a joining host must have; "+
 		"the ID becomes the Node's spec.providerID. Without a prefix, the pool rejects every host that sets --provider-id"+onlyPool)

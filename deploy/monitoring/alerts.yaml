@@ -232,6 +232,13 @@ groups:
         annotations:
           summary: Most hosts of a pool are absent, so their slots are not freed.
           description: Pool {{ $labels.pool }} keeps the slots of {{ $value }} absent hosts. Check its load balancer. If the machines are gone, run "tombolo token revoke --absent".
+      - alert: TomboloPoolReleaseBlocked
+        expr: |
+          max by (pool, node) (tombolo_pool_release_blocked) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: An absent host may still run a StatefulSet's pod, so that pod is not replaced.
+          description: Pool {{ $labels.pool }} keeps node {{ $labels.node }}, whose host is absent. If its machine is gone, run "kubectl tombolo token revoke {{ $labels.node }}".
 
   - name: tombolo-autoscaling
     rules:

@@ -10,6 +10,11 @@
 {{- include "tombolo.statedReleaseAfter" . | default (ternary "never" "10m" (empty (or .autoscale .providerIDPrefix))) -}}
 {{- end -}}
 
+{{/* The releaseAfter for the pool's pods. They apply the default for providerIDPrefix themselves, because it spares StatefulSets' pods. */}}
+{{- define "tombolo.releaseAfterVariable" -}}
+{{- include (ternary "tombolo.statedReleaseAfter" "tombolo.releaseAfter" (and (empty .autoscale) (not (empty .providerIDPrefix)))) . -}}
+{{- end -}}
+
 {{/* "true" if an entry of nodes or pools has offline operation. */}}
 {{- define "tombolo.offline" -}}
 {{- $explicit := dig "offline" "enabled" nil . -}}

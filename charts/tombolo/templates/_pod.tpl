@@ -14,7 +14,7 @@ TOMBOLO_IMAGES_VIA_CLUSTER: {{ join "," $images.viaCluster | quote }}
 TOMBOLO_IMAGES_PAUSE_REPOSITORIES: {{ join "," $images.pauseRepositories | quote }}
 TOMBOLO_IMAGES_CREDENTIALS_FILE: {{ if $images.existingSecret }}/etc/tombolo/image-credentials/.dockerconfigjson{{ end }}
 TOMBOLO_IMAGES_CA_FILE: {{ if $images.ca }}/etc/tombolo/image-ca/ca.crt{{ end }}
-TOMBOLO_POOL_RELEASE_AFTER: {{ if .pool }}{{ include "tombolo.releaseAfter" .entry | quote }}{{ end }}
+TOMBOLO_POOL_RELEASE_AFTER: {{ if .pool }}{{ include "tombolo.releaseAfterVariable" .entry | quote }}{{ end }}
 TOMBOLO_SHARED_WATCH_SECRET: {{ with include "tombolo.sharedWatch" .root }}"{{ $.root.Release.Namespace }}/{{ . }}"{{ end }}
 TOMBOLO_OFFLINE: {{ include "tombolo.offline" .entry }}
 TOMBOLO_OFFLINE_PERSIST_SECRETS: {{ dig "offline" "persistSecrets" false .entry }}

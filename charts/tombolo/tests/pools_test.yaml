@@ -118,7 +118,8 @@ tests:
     asserts:
       - {documentIndex: 0, contains: {path: &variables 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_POOL_RELEASE_AFTER, value: never}}}
       - {documentIndex: 2, contains: {path: *variables, content: {name: TOMBOLO_POOL_RELEASE_AFTER, value: 10m}}}
-      - {documentIndex: 4, contains: {path: *variables, content: {name: TOMBOLO_POOL_RELEASE_AFTER, value: 10m}}}
+      # The pod's own default spares a Node with a StatefulSet's pod, and a stated value would not.
+      - {documentIndex: 4, notContains: {path: *variables, content: {name: TOMBOLO_POOL_RELEASE_AFTER}, any: true}}
   - it: lets extraEnv set the time
     template: templates/pool.yaml
     set: {extraEnv: [{name: TOMBOLO_POOL_RELEASE_AFTER, value: 1h}]}

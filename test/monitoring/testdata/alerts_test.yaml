@@ -502,6 +502,20 @@ tests:
         eval_time: 4m
         exp_samples: []
 
+  - name: a Node that is kept for a StatefulSet's pod is named
+    interval: 1m
+    input_series:
+      - {series: 'tombolo_pool_release_blocked{job="tombolo", instance="a", pool="spot", node="spot-0"}', values: 0 0 1 1 0}
+      - {series: 'tombolo_pool_release_blocked{job="tombolo", instance="b", pool="spot", node="spot-1"}', values: 0 0 0 0 0}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloPoolReleaseBlocked", severity="critical", pool="spot", node="spot-0"}', value: 1}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 4m
+        exp_samples: []
+
   - name: the absent host of a claimed slot raises one alert until the slot is released
     interval: 1m
     input_series:

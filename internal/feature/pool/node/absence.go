@@ -10,13 +10,17 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
-// reasonPaused is the reason of the event for a slot that is due to be freed, but kept by the pause.
-const reasonPaused = "PoolReleasePaused"
+// The reasons of the events for a slot that is due to be freed, but kept by the pause or for a StatefulSet's pod.
+const (
+	reasonPaused   = "PoolReleasePaused"
+	reasonStateful = "PoolReleaseBlocked"
+)
 
 // absence frees the slot of a host that stays away.
 type absence struct {
@@ -26,8 +30,10 @@ type absence struct {
 	rollout *rollout
 	// witnessed is the ID of the last claim whose host has been connected to this process. Only watchHost uses it.
 	witnessed string
-	// paused is true while the slot is due to be freed, but most hosts are absent.
-	paused atomic.Bool
+	// paused is true while the slot is due to be freed, but most hosts are absent, and blocked while a StatefulSet's pod keeps it.
+	paused, blocked atomic.Bool
+	// blockReported is the time of the last event for blocked. Only watchHost uses it.
+	blockReported time.Time
 }
 
 // count is the part of an absence that counts toward releaseAfter.
@@ -42,6 +48,7 @@ type count struct {
 // restarts the count, because the hosts return one by one after a shared outage.
 func (a *absence) watchHost(ctx context.Context, claim *store.Claim) {
 	defer a.paused.Store(false)
+	defer a.blocked.Store(false)
 	period := min(claimedPeriod, a.releaseAfter()/4)
 	var absent, nextEvent time.Duration
 	var unpaused count
@@ -65,6 +72,7 @@ func (a *absence) watchHost(ctx context.Context, claim *store.Claim) {
 		if present || wasPresent {
 			absent, nextEvent, unpaused = 0, 0, count{}
 			a.paused.Store(false)
+			a.blocked.Store(false)
 			continue
 		}
 		absent += period
@@ -154,9 +162,45 @@ func (a *absence) mayBeNeeded(ctx context.Context) bool {
 }
 
 func (a *absence) freeAbsent(ctx context.Context, claim *store.Claim) {
-	if err := a.slot.free(ctx, claim.ID, store.ReasonAbsent); err != nil && ctx.Err() == nil {
+	pod, err := a.blockingPod(ctx)
+	if pod != nil {
+		a.reportBlock(pod)
+		return
+	}
+	if err == nil {
+		err = a.slot.free(ctx, claim.ID, store.ReasonAbsent)
+	}
+	if err != nil && ctx.Err() == nil {
 		a.o.Logger.Warn("Failed to free the slot of an absent host", "node", a.node.name, "error", err)
 	}
+}
+
+// blockingPod returns a StatefulSet's pod that the absent host may still run, or nil. Nothing fences the machine of a pool without an
+// autoscaler, so only an administrator's releaseAfter may let such a pod run twice.
+func (a *absence) blockingPod(ctx context.Context) (*v1.Pod, error) {
+	if a.o.ReleaseAfter != 0 || a.view.hasAutoscaler() {
+		return nil, nil
+	}
+	pods, err := a.node.drainer().Pods(ctx)
+	for _, pod := range pods {
+		if owner := metav1.GetControllerOfNoCopy(pod); owner != nil && owner.Kind == "StatefulSet" && !drain.IsTerminal(pod) {
+			return pod, nil
+		}
+	}
+	return nil, err
+}
+
+// reportBlock sets the metric, and creates an event for the Node.
+func (a *absence) reportBlock(pod *v1.Pod) {
+	if a.blocked.Swap(true) && a.o.Clock.Since(a.blockReported) < eventPeriod {
+		return
+	}
+	a.blockReported = a.o.Clock.Now()
+	name := pod.Namespace + "/" + pod.Name
+	remedy := "if the machine is gone, run kubectl tombolo token revoke " + a.node.name
+	a.o.Logger.Warn("Not freeing the slot, because its absent host may still run a StatefulSet's pod", "node", a.node.name, "pod", name, "remedy", remedy)
+	a.events.Eventf(a.nodeRef(), v1.EventTypeWarning, reasonStateful,
+		"The slot is not freed, because its absent host may still run the StatefulSet's pod %s: %s", name, remedy)
 }
 
 // vote counts the pool's hosts, and this slot's as absent. Freeing a slot needs fresh data.

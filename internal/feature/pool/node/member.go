@@ -32,6 +32,7 @@ const apiTimeout = 5 * time.Second
 const Never = time.Duration(math.MaxInt64)
 
 // DefaultReleaseAfter applies to a pool whose machines are replaced automatically: one with an autoscaler or a ProviderIDPrefix.
+// Without an autoscaler, it spares a Node with a StatefulSet's pod.
 const DefaultReleaseAfter = 10 * time.Minute
 
 // Options configure a Member. Only ReleaseAfter, LinkTimeout, ProviderIDPrefix and Registerer are optional.

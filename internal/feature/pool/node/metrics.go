@@ -40,12 +40,7 @@ func newMetrics(member *Member) *metrics {
 		return vec
 	}
 	gauge := func(name, help string, is func() bool) {
-		factory.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help, ConstLabels: labels}, func() float64 {
-			if is() {
-				return 1
-			}
-			return 0
-		})
+		factory.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help, ConstLabels: labels}, oneIf(is))
 	}
 	factory.NewGaugeFunc(
 		prometheus.GaugeOpts{Name: "tombolo_pool_size", Help: "Maximum number of hosts in the pool (its slots), including slots for which " +
@@ -55,6 +50,13 @@ func newMetrics(member *Member) *metrics {
 		"free for a new host.", func() bool { return member.slot.claim() != nil })
 	gauge("tombolo_pool_release_paused", "1 while the pool postpones the removal of this node pod's disconnected host because "+
 		"most of the pool's hosts are disconnected, 0 otherwise.", member.absence.paused.Load)
+	factory.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "tombolo_pool_release_blocked",
+		Help: "1 while the pool keeps the Node of this node pod's disconnected host beyond the default releaseAfter, because that host " +
+			"may still run a StatefulSet's pod, 0 otherwise.",
+		// The slot of a placeholder runs no node, so an alert could not take the name from kubelet_node_name.
+		ConstLabels: prometheus.Labels{"pool": member.o.Pool, "node": member.node.name},
+	}, oneIf(member.absence.blocked.Load))
 	gauge("tombolo_pool_autoscaled", "1 if the pool has an autoscaler, 0 otherwise.", member.view.hasAutoscaler)
 	gauge("tombolo_pool_host_connected", "1 if the host that is assigned to this node pod is connected, 0 otherwise.", member.slot.connected)
 	return &metrics{
@@ -67,6 +69,15 @@ func newMetrics(member *Member) *metrics {
 		forwarded: counter("tombolo_pool_forwarded_connections_total", "Number of host connections that this node pod received and had to "+
 			"forward to the node pod that serves the host, by result.", "result",
 			resultForwarded, resultFailed),
+	}
+}
+
+func oneIf(is func() bool) func() float64 {
+	return func() float64 {
+		if is() {
+			return 1
+		}
+		return 0
 	}
 }
 
