@@ -4,8 +4,10 @@
 package kubeletclient
 
 import (
+	"bufio"
 	"context"
 	"io"
+	"net"
 	"net/http"
 	"strings"
 	"testing"
@@ -82,6 +84,36 @@ func (echoPort) PortForward(_ context.Context, _, _ string, port int32, stream i
 		_, err = stream.Write(input)
 	}
 	return err
+}
+
+func TestPortForwardReportsALostConnection(t *testing.T) {
+	c := serve(t, func(w http.ResponseWriter, r *http.Request) {
+		port := &dyingPort{ResponseWriter: w}
+		portforward.ServePortForward(port, r, port, "web", "", &portforward.V4Options{}, time.Minute, time.Minute, portforward.SupportedProtocols)
+	})
+	err := c.PortForward(t.Context(), "ns", "web", 80, struct {
+		io.ReadCloser
+		io.Writer
+	}{io.NopCloser(strings.NewReader("")), io.Discard})
+	if err == nil {
+		t.Error("the connection ended without an error")
+	}
+}
+
+// dyingPort is a port that closes the whole SPDY connection in the middle of its response.
+type dyingPort struct {
+	http.ResponseWriter
+	conn net.Conn
+}
+
+func (h *dyingPort) Hijack() (conn net.Conn, buffered *bufio.ReadWriter, err error) {
+	h.conn, buffered, err = http.NewResponseController(h.ResponseWriter).Hijack()
+	return h.conn, buffered, err
+}
+
+func (h *dyingPort) PortForward(_ context.Context, _, _ string, _ int32, stream io.ReadWriteCloser) error {
+	_, _ = io.WriteString(stream, "half of a response")
+	return h.conn.Close()
 }
 
 func TestPortForwardPassesAHalfCloseAndErrors(t *testing.T) {

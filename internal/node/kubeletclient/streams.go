@@ -145,5 +145,10 @@ func forward(conn httpstream.Connection, port int32, stream io.ReadWriter) error
 	if text := <-message; len(text) > 0 {
 		return errors.New(string(text))
 	}
-	return nil
+	select {
+	case <-conn.CloseChan(): // its streams have ended as if the pod had closed them
+		return fmt.Errorf("forwarding data from port %d: lost the connection to the pod", port)
+	default:
+		return nil
+	}
 }
