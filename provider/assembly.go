@@ -164,12 +164,14 @@ func (a *assembly) nodeStatus(
 	if o.PoolSecret.Name != "" && a.clients.account != nil {
 		daemonSets = a.clients.account.AppsV1().DaemonSets(v1.NamespaceAll)
 	}
+	_, ownServer := o.frontend.(standalone)
 	return nodestatus.New(nodestatus.Options{
 		Config: nodestatus.Config{
 			Name: o.Name, ProviderID: o.ProviderID, Labels: o.nodeLabels(), Annotations: o.Annotations, Taints: o.Taints, ClusterID: o.ClusterID,
 			NodeIP: o.address.get, SecondaryNodeIP: o.SecondaryNodeIP, AddressType: o.AddressType, Port: int32(a.bound().Port()),
 			MaxPods: o.MaxPods, Capacity: o.Capacity, Eviction: o.Eviction, ClusterDomain: o.ClusterDomain, NoPodCgroups: o.NoPodCgroups,
 			ResolvConf: host.ResolvConf.Path, KubeletVersion: nodestatus.KubeletVersion(o.Version),
+			ServesWebSockets: ownServer,
 		},
 		Machine: host.Monitor, SetPodCIDRs: host.Runtime.SetPodCIDRs, External: o.frontend.nodeController(),
 		AddressType: a.detectAddressType(e.Pods),

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/remotecommand"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
@@ -129,7 +130,7 @@ func serveStream[R any](h *streamHandler, w http.ResponseWriter, r *http.Request
 			if err != nil {
 				return err
 			}
-			return h.connect(w, r, location)
+			return h.connect(w, r, location, translationFor(r, req))
 		})
 	}
 	if err == nil {
@@ -143,17 +144,17 @@ func serveStream[R any](h *streamHandler, w http.ResponseWriter, r *http.Request
 		w.Header().Set("Retry-After", "60")
 	}
 	if errors.Is(err, errDialingBackend) {
-		writeDialError(w, err)
+		h.writeDialError(w, r, err)
 		return
 	}
 	writeText(w, streamStatus(err), err.Error())
 }
 
-// connect proxies the client's connection to location. The failure of a WebSocket request is final, because the runtime may have started
-// the command with the upgrade. With SPDY, it waits for the client's streams.
-func (h *streamHandler) connect(w http.ResponseWriter, r *http.Request, location string) error {
-	err := h.tunnel(w, r, location)
-	if err != nil && !strings.HasPrefix(r.Header.Get("Upgrade"), "SPDY/") {
+// connect proxies the client's connection to location. The failure of a WebSocket upgrade at the runtime is final, because the runtime may
+// have started the command with it. With SPDY, the runtime waits for the client's streams.
+func (h *streamHandler) connect(w http.ResponseWriter, r *http.Request, location string, via *translation) error {
+	err := h.tunnel(w, r, location, via)
+	if err != nil && via == nil && !strings.HasPrefix(r.Header.Get("Upgrade"), "SPDY/") {
 		return statusErrorf(streamStatus(err), "%v", err)
 	}
 	return err
@@ -161,13 +162,20 @@ func (h *streamHandler) connect(w http.ResponseWriter, r *http.Request, location
 
 // writeDialError responds with the Status that the API server returns for an unreachable kubelet. client-go builds its error from this
 // body alone, and some versions of GitLab's runner retry only a Status with the code 500 whose message starts with errDialingBackend.
-func writeDialError(w http.ResponseWriter, err error) {
-	w.Header().Set("Content-Type", "application/json")
-	w.WriteHeader(http.StatusServiceUnavailable)
-	_ = json.NewEncoder(w).Encode(metav1.Status{ // an error means that the client has disconnected
+// A write error means that the client has disconnected.
+func (h *streamHandler) writeDialError(w http.ResponseWriter, r *http.Request, err error) {
+	status := metav1.Status{
 		Kind: "Status", APIVersion: "v1",
 		Status:  metav1.StatusFailure,
 		Code:    http.StatusInternalServerError,
 		Message: err.Error(),
-	})
+	}
+	// After a rejected upgrade, kubectl would fall back to SPDY, and wait for the host a second time.
+	if offersWebSocket(r, remotecommand.StreamProtocolV5Name) {
+		_ = h.failOverWebSocket(w, r, status)
+		return
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(http.StatusServiceUnavailable)
+	_ = json.NewEncoder(w).Encode(status)
 }

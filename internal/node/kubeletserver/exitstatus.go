@@ -12,21 +12,19 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cri-streaming/pkg/streaming/remotecommand"
-	"k8s.io/streaming/pkg/httpstream"
 )
 
-const (
-	// errorStream is the ID of the SPDY stream that carries a command's exit status. client-go's remotecommand, which the API
-	// server also uses, creates that stream first, and client stream IDs are odd.
-	errorStream = 1
-	// spdyFin is the SPDY flag that marks a stream's last frame.
-	spdyFin = 1
-)
+// errorStream is the ID of the SPDY stream that carries a command's exit status. client-go's remotecommand, which the API
+// server also uses, creates that stream first, and client stream IDs are odd.
+const errorStream = 1
 
 // exitStatusWriter forwards the runtime's output to a SPDY client in whole frames and tracks whether it included the exit status.
 // Clients treat a connection that closes without a status as success. It is not safe for concurrent use.
 type exitStatusWriter struct {
 	client io.Writer
+	// startsStatus makes the writer send a space as soon as the error stream is open. The status is JSON, which may start with a space. If
+	// the rest never arrives, as when this process is killed, the client fails to parse it instead of reporting success.
+	startsStatus bool
 	// partial buffers an incomplete frame.
 	partial []byte
 	sent    bool
@@ -35,19 +33,20 @@ type exitStatusWriter struct {
 // expectsExitStatus reports whether the negotiated protocol always ends with a status. Exec protocols before v4 send nothing on
 // success, and port forwarding has no status.
 func expectsExitStatus(response *http.Response) bool {
-	return isSPDY(response) && response.Header.Get(httpstream.HeaderProtocolVersion) == remotecommand.StreamProtocolV4Name
+	return speaksSPDY(response, remotecommand.StreamProtocolV4Name)
 }
 
 // Write forwards complete frames and buffers the remainder.
 func (v *exitStatusWriter) Write(b []byte) (int, error) {
 	v.partial = append(v.partial, b...)
-	whole := 0
+	whole, opened := 0, false
 	for rest := v.partial; len(rest) >= spdyHeaderBytes; rest = v.partial[whole:] {
 		length := spdyHeaderBytes + int(spdyBodyBytes(rest))
 		if len(rest) < length {
 			break
 		}
 		v.sent = v.sent || binary.BigEndian.Uint32(rest) == errorStream && length > spdyHeaderBytes
+		opened = opened || spdyAccepts(rest[:length], errorStream)
 		whole += length
 	}
 	if whole == 0 {
@@ -55,6 +54,9 @@ func (v *exitStatusWriter) Write(b []byte) (int, error) {
 	}
 	_, err := v.client.Write(v.partial[:whole])
 	v.partial = append(v.partial[:0], v.partial[whole:]...)
+	if err == nil && opened && v.startsStatus && !v.sent {
+		_, err = v.client.Write(spdyDataFrame(errorStream, 0, []byte(" ")))
+	}
 	return len(b), err
 }
 
@@ -73,8 +75,6 @@ func (v *exitStatusWriter) finish(cause error) error {
 	if err != nil {
 		return err
 	}
-	frame := binary.BigEndian.AppendUint32(nil, errorStream)
-	frame = binary.BigEndian.AppendUint32(frame, spdyFin<<24|uint32(len(body))) //nolint:gosec // the body is far below the 24-bit length limit
-	_, err = v.client.Write(append(frame, body...))
+	_, err = v.client.Write(spdyDataFrame(errorStream, spdyFin, body))
 	return err
 }

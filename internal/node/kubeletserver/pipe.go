@@ -21,25 +21,52 @@ import (
 )
 
 const (
-	// lingerTimeout is how long a client may take to receive the remaining output after the runtime has closed the stream.
-	lingerTimeout = 30 * time.Second
+	// inputChunkBytes is the size of the reads from a client.
+	inputChunkBytes = 32 << 10
 	// abortTimeout bounds sending the error status to a client whose stream is being aborted.
 	abortTimeout = time.Second
 	// pingQuiet is how long the output must have been idle before held pings are forwarded.
 	pingQuiet = time.Second
 )
 
+// clientConn is the client's end of a pipe. It speaks the runtime's protocol, whatever the client itself speaks.
+type clientConn interface {
+	io.WriteCloser
+	// CopyInput writes the client's input to a writer. It returns nil when the client has closed the connection.
+	CopyInput(to io.Writer) error
+	// CloseWrite ends the output.
+	CloseWrite() error
+}
+
+// plainClient is a client that speaks the runtime's protocol.
+type plainClient struct {
+	net.Conn
+	// input reads the data that follows the request's headers.
+	input io.Reader
+}
+
+func (c plainClient) CopyInput(to io.Writer) error {
+	_, err := io.Copy(to, c.input)
+	return err
+}
+
+func (c plainClient) CloseWrite() error {
+	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
+		return half.CloseWrite()
+	}
+	return nil
+}
+
 // pipe copies one stream between the client and the runtime's streaming server (the backend).
 //
 // If data arrives on a closed TCP connection, the resulting reset discards undelivered output. Both connections are at risk when
 // a command exits: the runtime closes immediately, with output still in flight, and clients send a ping every five seconds (whose
 // reply may be late without harm). The client would treat the truncated output as success. Therefore:
-//   - the client connection stays open until the client closes it or lingerTimeout elapses;
+//   - the client connection stays open until the client closes it or the idle timeout elapses;
 //   - input that the runtime no longer accepts is discarded without ending the stream;
 //   - SPDY pings are held back while output is flowing, and while the link is down.
 type pipe struct {
-	client      net.Conn
-	fromClient  io.Reader
+	client      clientConn
 	backend     net.Conn
 	fromBackend io.Reader
 	clock       clock.Clock
@@ -72,7 +99,7 @@ var (
 
 // run copies in both directions until the stream ends, then closes both connections and waits for its goroutines. EOF from the
 // client ends the stream: SPDY and WebSocket clients signal the end of stdin with a message and never half-close. If the backend
-// closes first, the client has lingerTimeout to drain the output and close. run returns why the stream was aborted, or nil.
+// closes first, the client has the idle timeout to drain the output and close. run returns why the stream was aborted, or nil.
 func (p *pipe) run(ctx context.Context) error {
 	p.touch(&p.lastByte)
 	p.touch(&p.lastOutput)
@@ -115,7 +142,8 @@ func (p *pipe) abort(outDone <-chan struct{}) {
 }
 
 func (p *pipe) linger(ctx context.Context, inDone <-chan error) error {
-	timer := p.clock.NewTimer(lingerTimeout)
+	_ = p.backend.Close()
+	timer := p.clock.NewTimer(p.idle)
 	defer timer.Stop()
 	select {
 	case err := <-inDone:
@@ -136,9 +164,7 @@ func (p *pipe) copyOut(ctx context.Context) {
 		_, err := io.Copy(p.exitStatus, p.fromBackend)
 		_ = p.exitStatus.finish(p.cause(ctx, err))
 	}
-	if half, ok := p.client.(interface{ CloseWrite() error }); ok {
-		_ = half.CloseWrite()
-	}
+	_ = p.client.CloseWrite()
 }
 
 // cause returns why the output ended. Shutdown and idle timeout take precedence over the read error that they provoke.
@@ -168,19 +194,23 @@ func (d *clientWriter) Write(b []byte) (int, error) {
 
 // copyIn copies the client's input to the backend until EOF or a read error. It signals held when there are pings to forward.
 func (p *pipe) copyIn(held chan<- struct{}) error {
-	chunk := make([]byte, 32<<10)
-	for {
-		n, err := p.fromClient.Read(chunk)
-		if n > 0 && p.forwardInput(chunk[:n]) {
-			wakeup.Send(held)
-		}
-		switch {
-		case errors.Is(err, io.EOF):
-			return nil
-		case err != nil:
-			return fmt.Errorf("reading from the client: %w", err)
-		}
+	if err := p.client.CopyInput(backendWriter{pipe: p, held: held}); err != nil {
+		return fmt.Errorf("reading from the client: %w", err)
 	}
+	return nil
+}
+
+// backendWriter passes input to forwardInput, and never fails.
+type backendWriter struct {
+	pipe *pipe
+	held chan<- struct{}
+}
+
+func (w backendWriter) Write(input []byte) (int, error) {
+	if w.pipe.forwardInput(input) {
+		wakeup.Send(w.held)
+	}
+	return len(input), nil
 }
 
 // forwardInput sends input to the backend without its pings, and reports whether any pings are being held.

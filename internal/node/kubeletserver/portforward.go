@@ -17,10 +17,9 @@ func (h *streamHandler) servePortForward(w http.ResponseWriter, r *http.Request)
 }
 
 func (h *streamHandler) portForwardRequest(r *http.Request) (*runtimeapi.PortForwardRequest, error) {
-	// Only WebSocket clients list the ports in the query. SPDY clients send a port with each stream.
-	opts, err := portforward.NewV4Options(r)
+	ports, err := forwardedPorts(r)
 	if err != nil {
-		return nil, statusErrorf(http.StatusBadRequest, "%v", err)
+		return nil, err
 	}
 	pod, err := h.pods.streamPod(r)
 	if err != nil {
@@ -37,5 +36,17 @@ func (h *streamHandler) portForwardRequest(r *http.Request) (*runtimeapi.PortFor
 		}
 		return nil, statusErrorf(http.StatusNotFound, "pod not found (%q): it has no ready sandbox", pod.Name+"_"+pod.Namespace)
 	}
-	return &runtimeapi.PortForwardRequest{PodSandboxId: sandbox.ID, Port: opts.Ports}, nil
+	return &runtimeapi.PortForwardRequest{PodSandboxId: sandbox.ID, Port: ports}, nil
+}
+
+// forwardedPorts returns the ports in the query of a WebSocket client. A SPDY client, also inside a WebSocket, sends one with each stream.
+func forwardedPorts(r *http.Request) ([]int32, error) {
+	if tunnelsSPDY(r) {
+		return nil, nil
+	}
+	opts, err := portforward.NewV4Options(r)
+	if err != nil {
+		return nil, statusErrorf(http.StatusBadRequest, "%v", err)
+	}
+	return opts.Ports, nil
 }

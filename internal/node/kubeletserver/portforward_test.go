@@ -19,7 +19,7 @@ import (
 )
 
 // forward forwards a free local port to port 80 of the pod until the test ends, and returns its address.
-func (b *bed) forward(t *testing.T) string {
+func (b *bed) forward(t *testing.T, overWebSocket bool) string {
 	t.Helper()
 	transport, upgrader, err := spdy.RoundTripperFor(b.config)
 	if err != nil {
@@ -31,6 +31,9 @@ func (b *bed) forward(t *testing.T) string {
 	}
 	stop, ready := make(chan struct{}), make(chan struct{})
 	dialer := spdy.NewDialer(upgrader, &http.Client{Transport: transport}, http.MethodPost, u)
+	if overWebSocket {
+		dialer = must(portforward.NewSPDYOverWebsocketDialer(u, b.config))
+	}
 	forwarder, err := portforward.NewOnAddresses(dialer, []string{"127.0.0.1"}, []string{"0:80"}, stop, ready, io.Discard, io.Discard)
 	if err != nil {
 		t.Fatal(err)
@@ -56,6 +59,11 @@ func (b *bed) forward(t *testing.T) string {
 }
 
 func TestForwardedConnectionsAreIndependent(t *testing.T) {
+	t.Run("SPDY", func(t *testing.T) { testForwardedConnections(t, false) })
+	t.Run("WebSocket", func(t *testing.T) { testForwardedConnections(t, true) })
+}
+
+func testForwardedConnections(t *testing.T, overWebSocket bool) {
 	const many = 10
 	b, m := newStreamBed(t, nil)
 	m.forward = func(sandbox string, port int32, conn io.ReadWriteCloser) error {
@@ -65,7 +73,7 @@ func TestForwardedConnectionsAreIndependent(t *testing.T) {
 		}
 		return nil
 	}
-	address := b.forward(t)
+	address := b.forward(t, overWebSocket)
 	reset := must(net.Dial("tcp", address)).(*net.TCPConn)
 	_, _ = io.WriteString(reset, "half a")
 	var wg sync.WaitGroup

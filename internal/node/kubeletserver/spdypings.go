@@ -6,7 +6,6 @@ package kubeletserver
 import "encoding/binary"
 
 const (
-	spdyHeaderBytes = 8
 	// spdyPing is the SPDY/3 control frame type of PING, and spdyPingBody the length of its payload (an ID).
 	spdyPing     = 6
 	spdyPingBody = 4
@@ -90,9 +89,6 @@ func (s *spdyPings) begin(rest []byte) []byte {
 	s.start = s.start[:0]
 	return rest
 }
-
-// spdyBodyBytes returns the payload length from a SPDY frame header.
-func spdyBodyBytes(header []byte) uint32 { return binary.BigEndian.Uint32(header[4:]) & 0xffffff }
 
 // betweenFrames reports whether the input forwarded so far ends on a frame boundary.
 func (s *spdyPings) betweenFrames() bool { return s.body == 0 || s.ping || s.goAway }

@@ -18,12 +18,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	spdyframe "github.com/moby/spdystream/spdy"
 	"k8s.io/apimachinery/pkg/util/httpstream/spdy" //nolint:staticcheck // client-go's executor still wants its types
 	"k8s.io/client-go/tools/remotecommand"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
 )
 
@@ -150,7 +152,7 @@ func TestPingsReachIdleBackend(t *testing.T) {
 	clk := clocktesting.NewFakeClock(now)
 	near, client := net.Pipe()
 	far, server := net.Pipe()
-	p := &pipe{client: near, fromClient: near, backend: far, fromBackend: far, clock: clk, idle: time.Hour, spdy: true}
+	p := newTestPipe(near, far, clk)
 	done := make(chan error, 1)
 	go func() { done <- p.run(t.Context()) }()
 	ping := frames(t, &spdyframe.PingFrame{Id: 1})
@@ -269,13 +271,33 @@ func TestWaitForClientCloseIsBounded(t *testing.T) {
 	}
 	// The server has closed its end when writing fails.
 	for range 5000 {
-		clk.Step(lingerTimeout)
+		clk.Step(DefaultStreamIdleTimeout)
 		if _, err := io.WriteString(conn, "ping"); err != nil {
 			return
 		}
 		time.Sleep(time.Millisecond)
 	}
 	t.Error("the connection is still open")
+}
+
+// A pager may pause for long while the rest of the output is in the node's socket. A ping to a closed socket would discard that.
+func TestClientMayPauseAfterTheCommandHasExited(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		near, client := net.Pipe()
+		far, server := net.Pipe()
+		p := newTestPipe(near, far, clock.RealClock{})
+		go func() { _ = p.run(t.Context()) }()
+		defer client.Close()
+		_ = server.Close()
+		time.Sleep(p.idle / 2)
+		if _, err := io.WriteString(client, "ping"); err != nil {
+			t.Errorf("the node has closed the connection: %v", err)
+		}
+	})
+}
+
+func newTestPipe(client, backend net.Conn, clk clock.Clock) *pipe {
+	return &pipe{client: plainClient{client, client}, backend: backend, fromBackend: backend, clock: clk, idle: time.Hour, spdy: true}
 }
 
 func TestLostConnectionFailsCommand(t *testing.T) {
@@ -287,18 +309,9 @@ func TestLostConnectionFailsCommand(t *testing.T) {
 			return conn, err
 		})
 	})
-	stdin, feed := io.Pipe()
-	defer func() { _ = feed.Close() }()
-	echo, out := io.Pipe()
-	defer func() { _ = echo.Close() }()
-	ended := make(chan error, 1)
-	go func() {
-		ended <- b.run(t.Context(), "/exec/ns/web/app?command=cat&input=1&output=1", remotecommand.StreamOptions{Stdin: stdin, Stdout: out})
-	}()
-	_, _ = io.WriteString(feed, "x")
-	if _, err := echo.Read(make([]byte, 1)); err != nil {
-		t.Fatal(err)
-	}
+	ended := startEcho(t, func(o remotecommand.StreamOptions) error {
+		return b.run(t.Context(), "/exec/ns/web/app?command=cat&input=1&output=1", o)
+	})
 	_ = (<-link).Close()
 	if err := <-ended; err == nil || !strings.Contains(err.Error(), "closed before the command's exit status was received; it may still be running: ") {
 		t.Errorf("got %v", err)

@@ -6,6 +6,7 @@ package nodestatus
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -37,6 +38,25 @@ func TestControllerRegistersTheNodeOnceTheMachineIsKnown(t *testing.T) {
 		want := []string{"Starting", "NodeHasSufficientMemory", "NodeHasNoDiskPressure", "NodeHasSufficientPID", "NodeReady"}
 		if d := cmp.Diff(want, c.recorded()); d != "" {
 			t.Errorf("events (-want +got):\n%s", d)
+		}
+	})
+}
+
+// A process that does not serve WebSockets, as after a rollback, must remove the feature that its predecessor declared.
+func TestWebSocketsAreDeclaredOnlyWhileTheyAreServed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var existing []runtime.Object
+		for _, served := range []bool{false, true, false} {
+			c := newCluster(t, testState(), existing...)
+			c.config.ServesWebSockets = served
+			c.start()
+			c.after(2 * time.Second)
+			node := c.node()
+			c.stop()
+			if list := node.Status.DeclaredFeatures; slices.Contains(list, "ExtendWebSocketsToKubelet") != served || !slices.IsSorted(list) {
+				t.Errorf("WebSockets are served: %v, and the Node declares %v", served, list)
+			}
+			existing = []runtime.Object{node}
 		}
 	})
 }

@@ -37,6 +37,8 @@ type Config struct {
 	// AddressType is the type of NodeIP in status.addresses. It defaults to InternalIP.
 	AddressType v1.NodeAddressType
 	Port        int32
+	// ServesWebSockets is set if the kubelet API on Port is that of package kubeletserver, which speaks kubectl's WebSocket protocols.
+	ServesWebSockets bool
 	// ProviderID is the spec.providerID of a new Node. It defaults to tombolo://<Name>; see also NoProviderID.
 	ProviderID string
 	// ClusterID is stored in a Node annotation, so that a restarted process uses the same ID.
@@ -64,11 +66,24 @@ const labelExcludeDisruption = "node.kubernetes.io/exclude-disruption"
 // annotationAttach delegates volume attachment to the attach/detach controller, as the kubelet does by default.
 const annotationAttach = "volumes.kubernetes.io/controller-managed-attach-detach"
 
-// declaredFeatures is status.declaredFeatures: a sorted list of kubelet feature gate names. The scheduler and the API server
+// podFeatures are the kubelet feature gates that every Node has in status.declaredFeatures. The scheduler and the API server
 // allow pods and pod updates that need such a feature only on nodes that declare it. An API server that does not know the field
 // drops it, so the controller must not wait for it to appear.
-var declaredFeatures = []string{
+var podFeatures = []string{
 	"InPlacePodLevelResourcesVerticalScaling", "InPlacePodVerticalScalingInitContainers", "RestartAllContainersOnContainerExits",
+}
+
+// featureWebSockets makes the API server forward kubectl's WebSockets instead of translating them to SPDY.
+const featureWebSockets = "ExtendWebSocketsToKubelet"
+
+// declaredFeatures returns status.declaredFeatures, which is sorted.
+func (c *Config) declaredFeatures() []string {
+	list := slices.Clone(podFeatures)
+	if c.ServesWebSockets {
+		list = append(list, featureWebSockets)
+	}
+	slices.Sort(list)
+	return list
 }
 
 // resources lists the capacity and allocatable entries that this package owns besides huge pages. Of an extended resource, it
@@ -150,7 +165,7 @@ func (c *Config) skeleton(os, arch string) *v1.Node {
 			// The host's name is no address: by default the API server would prefer it, and the kubelet API is not served there.
 			Addresses:        c.addresses(),
 			DaemonEndpoints:  v1.NodeDaemonEndpoints{KubeletEndpoint: v1.DaemonEndpoint{Port: c.Port}},
-			DeclaredFeatures: slices.Clone(declaredFeatures),
+			DeclaredFeatures: c.declaredFeatures(),
 		},
 	}
 }
