@@ -212,7 +212,7 @@ func (a *assembly) kubeletAPI(env *component.Env, e *lifecycle.Engine, runtime *
 		Pods: e, PodsKnown: e.Synced, Observed: e.Observed, SyncLoop: func(*http.Request) error { return e.Healthy() },
 		Runtime: runtime, Stats: runtime.ListStats, SandboxStats: runtime.ListSandboxStats, VolumeStats: plugins.VolumeStats,
 		Logs: a.conn.Host, Streams: a.streams, RunStream: a.streams.Go, HostServices: a.conn.Extensions,
-		FollowLog: a.streams.FollowLog, LinkExpected: a.linkExpected,
+		ReadLog: a.streams.ReadLog, ReserveCall: a.streams.ReserveCall, LinkExpected: a.linkExpected,
 		HostTime: monitor.HostTime, LinkDown: monitor.LinkDown, Facts: monitor.Facts,
 		Config: o.configz(env), Version: nodestatus.KubeletVersion(o.Version), Debug: o.Debug,
 		Status:   status.ServeHTTP,

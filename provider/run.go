@@ -65,8 +65,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	defer cancel() // ends what a component keeps across a restart
 	streams := streamingnode.NewDialer(ctx, streamingnode.Options{
 		Host:        conn.Extensions,
-		Fallback:    conn.Host,
-		FallbackLog: conn.Host.ReadLog,
+		Calls:       conn.Host,
 		Lanes:       conn.Lanes(),
 		LastSeen:    conn.LastSeen,
 		LinkTimeout: conn.LinkTimeout(),

@@ -4,6 +4,7 @@
 package hostd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,6 +34,7 @@ import (
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 	"github.com/tombolo-dev/tombolo/internal/hostd/watchdog"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
+	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/util/bootid"
 	"github.com/tombolo-dev/tombolo/internal/util/prestop"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
@@ -175,13 +177,10 @@ func openPlugins(_ context.Context, s *Stack) (_ component, err error) {
 
 func openStreaming(_ context.Context, s *Stack) (component, error) {
 	o := s.options
-	if o.Lanes == nil {
-		return component{}, nil
-	}
 	service := &streaminghost.Service{
 		Dialer: s.machine,
 		Logs:   s.machine,
-		Lanes:  o.Lanes,
+		Lanes:  cmp.Or(o.Lanes, lanes.NewHub(nil)),
 		Clock:  o.Clock,
 		Logger: o.Logger.With("part", "streaming"),
 	}

@@ -93,6 +93,8 @@
 //   - Run returns the first registration error instead of retrying.
 //   - The kubelet API has only logs, exec, attach, port-forward, /pods, /runningpods/, /stats/summary and /metrics/resource. The program
 //     provides TLS, certificate rotation and authorization, and serves Options.Registry itself.
+//   - "kubectl exec", "attach" and "cp" can exit with 0 if the program is killed, because virtual-kubelet's routes lack kubectl's
+//     WebSocket protocols. The Node does not declare ExtendWebSocketsToKubelet.
 //   - "kubectl logs --tail=0" prints the whole log.
 //   - /runningpods/ lists all pods that the engine knows, not only those with a running container.
 //

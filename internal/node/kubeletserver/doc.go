@@ -5,8 +5,8 @@
 // `port-forward`, the API server's node proxy, and metrics scraping.
 //
 // Every request is authenticated by client certificate or TokenReview and authorized by SubjectAccessReview. Logs are read over
-// the host link. Interactive streams are proxied to the runtime's streaming server instead of being terminated here, so the
-// runtime handles protocol negotiation, terminal resizing, stdin EOF and exit codes.
+// the host link. Interactive streams are proxied to the runtime's streaming server frame by frame, so the runtime handles terminal
+// resizing, stdin EOF and exit codes.
 //
 // The package must not depend on how the host is reached (package link) or how pods are run (it has only a read-only view of
 // package lifecycle), and it never modifies cluster state.
@@ -72,17 +72,21 @@
 //
 // # Streams
 //
-// Streams are proxied without the client's credentials. containerd speaks SPDY up to v4 and WebSocket v4, and the API server translates
-// kubectl's WebSocket v5 to SPDY. After the command exits, the client has 30 seconds to read the remaining output. The node holds back SPDY
-// pings until containerd has been idle for one second, because a ping that arrives while containerd closes the connection would discard
-// unread output.
+// Streams are proxied without the client's credentials. containerd speaks SPDY up to v4 and WebSocket v4. The server translates kubectl's
+// WebSocket protocols to SPDY: v5 for commands, and the tunnel for port forwarding. The node holds back SPDY pings until containerd has
+// been idle for one second, because a ping that arrives while containerd closes the connection would discard unread output.
+//
+// A command whose stream ends without the runtime's exit status fails at the client, even if the node process is killed. A WebSocket then
+// lacks its close frame, and a SPDY v4 client has received the start of a status that it cannot parse (exitStatusWriter).
+//
+// The server queues nothing for a stalled client beyond one chunk and maxUnsentBytes. What the host has sent ahead counts against the budget
+// of Options.Streams, ReadLog and ReserveCall. Without room in that budget, a file of /logs is read in small parts.
 //
 // While the host is unreachable, a new request waits up to 30 seconds if Options.LinkExpected allows it. Its error starts with "error
-// dialing backend" and states the cause. Streams return 503. Logs return 500, because the API server passes the text of that status on to
-// the user. /pods, /healthz/ping and /metrics keep working, the last without its claim and log metrics.
+// dialing backend" and states the cause. Streams return 503, or a status on a v5 WebSocket. Logs return 500, because the API server passes
+// the text of that status on to the user. /pods, /healthz/ping and /metrics keep working, the last without its claim and log metrics.
 //
-// kubectl logs exits with 0 after an interruption, because the API server forwards only the text. If the node process is killed during a
-// stream, the connection closes and kubectl reports success, as with a kubelet.
+// An interrupted log aborts its response. kubectl logs still exits with 0, as with a kubelet, because the API server forwards only the text.
 //
 // After a start of the node process, log and stream requests wait until it has loaded its pods.
 //

@@ -253,9 +253,10 @@ func newBed(t *testing.T, change func(*bed, *Options)) *bed {
 		Pods: b.view, Runtime: b.runtime, Logs: b.logs, Streams: fakeDialer(dialDirectly),
 		PodsKnown: func() bool { return true },
 		RunStream: func(run func(context.Context)) { streams.Go(func() { run(ctx) }) },
-		FollowLog: func(ctx context.Context, req host.LogRequest, out io.Writer) error {
+		ReadLog: func(ctx context.Context, req host.LogRequest, out io.Writer) error {
 			return b.logs.ReadLog(ctx, req, out, out)
 		},
+		ReserveCall:  func() (func(), bool) { return func() {}, true },
 		LinkDown:     func() error { return nil },
 		LinkExpected: func() bool { return false },
 		Observed: func() (uids []types.UID) {

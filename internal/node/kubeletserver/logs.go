@@ -7,11 +7,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"path"
 
 	"github.com/containerd/errdefs"
+	"golang.org/x/sync/semaphore"
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
@@ -24,6 +24,8 @@ type containerLogHandler struct {
 	o      *Options
 	pods   podFinder
 	caller hostCaller
+	// heldBudget counts the bytes of incomplete lines that all requests hold.
+	heldBudget *semaphore.Weighted
 }
 
 // serveLogs streams a container's log.
@@ -41,13 +43,14 @@ func (h *containerLogHandler) serveLogs(w http.ResponseWriter, r *http.Request) 
 		writeText(w, logStatus(err), err.Error())
 		return
 	}
-	out := &logWriter{w: w, flush: http.NewResponseController(w).Flush, timestamps: req.Timestamps}
+	out := h.newLogWriter(w, req.Timestamps)
+	defer out.close()
 	if req.Follow {
 		// Send the headers immediately, since the first line of a followed log may come much later.
 		out.begin()
 		outliveServer(r)
 	}
-	err = h.readLog(r.Context(), req, out)
+	err = h.o.ReadLog(r.Context(), req, out)
 	switch {
 	case err == nil:
 		out.finish()
@@ -64,11 +67,8 @@ func (h *containerLogHandler) serveLogs(w http.ResponseWriter, r *http.Request) 
 	}
 }
 
-func (h *containerLogHandler) readLog(ctx context.Context, req host.LogRequest, out io.Writer) error {
-	if req.Follow {
-		return h.o.FollowLog(ctx, req, out)
-	}
-	return h.o.Logs.ReadLog(ctx, req, out, out)
+func (h *containerLogHandler) newLogWriter(w http.ResponseWriter, timestamps bool) *logWriter {
+	return &logWriter{w: w, flush: http.NewResponseController(w).Flush, timestamps: timestamps, budget: h.heldBudget}
 }
 
 // findLog resolves a request to a log file and checks that the file is readable, so that an unreachable host or a deleted log

@@ -6,12 +6,16 @@ package kubeletserver
 import (
 	"bytes"
 	"net/http"
-	"slices"
 	"sync"
+
+	"golang.org/x/sync/semaphore"
 )
 
-// maxHeldBytes bounds the memory for an incomplete line. A longer line is sent in parts.
-const maxHeldBytes = 1 << 20
+// maxHeldBytes bounds the memory for an incomplete line, and maxTotalHeldBytes that for all of them. Beyond these, a line is sent in parts.
+const (
+	maxHeldBytes      = 1 << 20
+	maxTotalHeldBytes = 8 << 20
+)
 
 // logWriter flushes each log chunk to the client immediately. It is safe for concurrent use as both stdout and stderr.
 //
@@ -24,7 +28,8 @@ type logWriter struct {
 	timestamps bool
 	started    bool
 	// held is the start of a line that waits for its end. It is empty without timestamps.
-	held []byte
+	held   []byte
+	budget *semaphore.Weighted
 	// midLine is true if the output so far does not end with a newline.
 	midLine bool
 }
@@ -33,7 +38,7 @@ func (l *logWriter) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	end := bytes.LastIndexByte(p, '\n') + 1
-	if !l.timestamps || end == 0 && len(l.held) > maxHeldBytes {
+	if !l.timestamps {
 		end = len(p)
 	}
 	if end > 0 {
@@ -41,22 +46,48 @@ func (l *logWriter) Write(p []byte) (int, error) {
 			return 0, err
 		}
 	}
-	l.held = append(l.held, p[end:]...)
+	if rest := p[end:]; len(rest) > 0 && !l.hold(rest) {
+		if err := l.send(rest); err != nil {
+			return end, err
+		}
+	}
 	return len(p), nil
+}
+
+// hold appends a part of a line to the held bytes, and reports whether there was room. It requires mu.
+func (l *logWriter) hold(part []byte) bool {
+	if len(l.held) > maxHeldBytes || !l.budget.TryAcquire(int64(len(part))) {
+		return false
+	}
+	l.held = append(l.held, part...)
+	return true
+}
+
+// release frees the held bytes. It requires mu.
+func (l *logWriter) release() {
+	l.budget.Release(int64(len(l.held)))
+	l.held = nil
+}
+
+// close discards the incomplete line of an interrupted log.
+func (l *logWriter) close() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.release()
 }
 
 // send writes the held bytes and p to the client. It requires mu.
 func (l *logWriter) send(p []byte) error {
-	if len(l.held) > 0 {
-		p = slices.Concat(l.held, p)
-		l.held = nil
-	}
+	defer l.release()
 	l.header()
-	if len(p) > 0 {
-		l.midLine = p[len(p)-1] != '\n'
-	}
-	if _, err := l.w.Write(p); err != nil {
-		return err
+	for _, data := range [][]byte{l.held, p} {
+		if len(data) == 0 {
+			continue
+		}
+		l.midLine = data[len(data)-1] != '\n'
+		if _, err := l.w.Write(data); err != nil {
+			return err
+		}
 	}
 	return l.flush()
 }

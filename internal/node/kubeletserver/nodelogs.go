@@ -5,7 +5,6 @@ package kubeletserver
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"html"
 	"io"
@@ -19,15 +18,15 @@ import (
 	"google.golang.org/grpc"
 
 	nodelogspb "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/pb"
-	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/logtail"
 )
 
 // nodeLogHandler serves /logs and the log of the host process.
 type nodeLogHandler struct {
-	conn   grpc.ClientConnInterface
-	caller hostCaller
+	conn        grpc.ClientConnInterface
+	caller      hostCaller
+	reserveCall func() (release func(), ok bool)
 }
 
 // serveNodeLogs serves the host's /var/log. Like a kubelet without enableSystemLogQuery, it ignores the query.
@@ -41,7 +40,8 @@ func (h *nodeLogHandler) serveNodeLogs(w http.ResponseWriter, r *http.Request) {
 	case err != nil:
 		writeHostError(w, err)
 	case !info.GetDirectory():
-		serveHostFile(w, r, &hostFile{client: client, name: name, size: info.GetSize()}, time.Unix(info.GetModified(), 0))
+		file := &hostFile{client: client, reserveCall: h.reserveCall, name: name, size: info.GetSize()}
+		serveHostFile(w, r, file, time.Unix(info.GetModified(), 0))
 	case !strings.HasSuffix(r.URL.Path, "/"):
 		// The location is relative, so that it also works through the API server's proxy.
 		w.Header().Set("Location", relativeURL(path.Base(r.URL.Path)+"/"))
@@ -98,56 +98,4 @@ func serveHostFile(w http.ResponseWriter, r *http.Request, file *hostFile, modif
 	w.Header().Set("Content-Type", contentType)
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	http.ServeContent(w, r, "", modified, file)
-}
-
-// hostFile is an io.ReadSeeker for a log file on the host. The first Read after a Seek opens a stream.
-type hostFile struct {
-	ctx    context.Context
-	client nodelogspb.NodeLogsServiceClient
-	name   string
-	size   int64
-
-	offset  int64
-	stream  grpc.ServerStreamingClient[nodelogspb.ReadResponse]
-	stop    context.CancelFunc // ends stream
-	pending []byte             // received but not yet read
-}
-
-func (f *hostFile) Read(p []byte) (int, error) {
-	if f.stream == nil {
-		var ctx context.Context
-		ctx, f.stop = context.WithCancel(f.ctx)
-		stream, err := f.client.Read(ctx, &nodelogspb.ReadRequest{Path: []byte(f.name), Offset: f.offset}, calllimit.SurviveSilence{})
-		if err != nil {
-			return 0, err
-		}
-		f.stream = stream
-	}
-	for len(f.pending) == 0 {
-		chunk, err := f.stream.Recv()
-		if err != nil {
-			return 0, err
-		}
-		f.pending = chunk.GetData()
-	}
-	n := copy(p, f.pending)
-	f.pending, f.offset = f.pending[n:], f.offset+int64(n)
-	return n, nil
-}
-
-func (f *hostFile) Seek(offset int64, whence int) (int64, error) {
-	switch whence {
-	case io.SeekCurrent:
-		offset += f.offset
-	case io.SeekEnd:
-		offset += f.size
-	}
-	if offset < 0 {
-		return 0, errors.New("seeking before the start of the file")
-	}
-	if f.stop != nil {
-		f.stop()
-	}
-	f.offset, f.stream, f.pending = offset, nil, nil
-	return offset, nil
 }

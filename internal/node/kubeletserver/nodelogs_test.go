@@ -4,13 +4,16 @@
 package kubeletserver
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"io"
 	"net"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"golang.org/x/sys/unix"
@@ -19,6 +22,7 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	nodelogshost "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/host"
+	nodelogspb "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/logtail"
 )
 
@@ -91,6 +95,45 @@ func TestNodeLogsServeOnlyFilesBelowTheLogDirectory(t *testing.T) {
 		if code != http.StatusPartialContent || body != want && (!strings.Contains(ranges, ",") || !strings.Contains(body, want)) {
 			t.Errorf("%s: got %d %.300q, want %q", ranges, code, body, want)
 		}
+	}
+}
+
+// rotatingLogs replaces a file before one of the calls that read it.
+type rotatingLogs struct {
+	*nodelogshost.Service
+	calls    atomic.Int32
+	rotateAt int32
+	rotate   func()
+}
+
+func (l *rotatingLogs) Read(req *nodelogspb.ReadRequest, stream grpc.ServerStreamingServer[nodelogspb.ReadResponse]) error {
+	if l.calls.Add(1) == l.rotateAt {
+		l.rotate()
+	}
+	req.Limit = 0 // as a host of 0.11
+	return l.Service.Read(req, stream)
+}
+
+func TestNodeLogBeyondTheBudgetIsWholeOrFails(t *testing.T) {
+	content := must(io.ReadAll(noise(5 * partBytes)))
+	for name, rotateAt := range map[string]int32{"unchanged": 0, "rotated": 3} {
+		t.Run(name, func(t *testing.T) {
+			file := filepath.Join(t.TempDir(), "syslog")
+			writeFile(file, content)
+			logs := &rotatingLogs{Service: &nodelogshost.Service{Dir: filepath.Dir(file), Allowed: true}, rotateAt: rotateAt}
+			logs.rotate = func() { writeFile(file, make([]byte, len(content))) }
+			b := newBed(t, func(_ *bed, o *Options) {
+				o.Debug.SystemLogs = true
+				o.HostServices = hostServices(t, func(s grpc.ServiceRegistrar) { nodelogspb.RegisterNodeLogsServiceServer(s, logs) })
+				o.ReserveCall = func() (func(), bool) { return nil, false }
+			})
+			resp := must(b.client(t, "admin", nil).Get(b.url + "/logs/syslog"))
+			defer resp.Body.Close()
+			got, err := io.ReadAll(resp.Body)
+			if !bytes.HasPrefix(content, got) || (err == nil) != (rotateAt == 0) || logs.calls.Load() < 3 {
+				t.Errorf("got %d of %d bytes in %d calls, or other bytes: %v", len(got), len(content), logs.calls.Load(), err)
+			}
+		})
 	}
 }
 

@@ -56,9 +56,8 @@ type Runtime interface {
 	PortForward(ctx context.Context, req *runtimeapi.PortForwardRequest) (url string, err error)
 }
 
-// LogReader is the part of host.LogReader that serves logs.
+// LogReader is the part of host.LogReader that checks a log before it is served.
 type LogReader interface {
-	ReadLog(ctx context.Context, req host.LogRequest, stdout, stderr io.Writer) error
 	ReadTail(ctx context.Context, path string, limit int64) ([]byte, error)
 }
 
@@ -83,8 +82,11 @@ type Options struct {
 	// RunStream starts the relay of an established exec, attach or port-forward stream in a goroutine. The stream then ends
 	// with the context that RunStream provides, and can outlive the Server. So can a followed log.
 	RunStream func(relay func(context.Context))
-	// FollowLog reads followed logs instead of Logs. It writes both stdout and stderr to out.
-	FollowLog func(ctx context.Context, req host.LogRequest, out io.Writer) error
+	// ReadLog writes both stdout and stderr of a container's log to out.
+	ReadLog func(ctx context.Context, req host.LogRequest, out io.Writer) error
+	// ReserveCall reports whether the budget that Streams and ReadLog share has room for a streaming call to HostServices. If so, the
+	// caller calls release when that call has ended.
+	ReserveCall func() (release func(), ok bool)
 
 	// LinkDown returns since when and why the host has been unreachable, or nil if no outage is known. Requests that need the
 	// host fail immediately with that error.

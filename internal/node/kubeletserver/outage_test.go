@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"golang.org/x/sync/semaphore"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/remotecommand"
 	"k8s.io/utils/clock"
@@ -115,14 +116,31 @@ func TestInterruptedLogWithTimestampsHasOnlyWholeLines(t *testing.T) {
 	}
 }
 
-func TestHeldLineIsBounded(t *testing.T) {
-	response := httptest.NewRecorder()
-	out := &logWriter{w: response, flush: func() error { return nil }, timestamps: true}
-	for range 10 {
-		_, _ = out.Write(make([]byte, maxHeldBytes))
+func TestHeldLinesAreBounded(t *testing.T) {
+	const writes = 4
+	budget := semaphore.NewWeighted(maxTotalHeldBytes)
+	var logs []*logWriter
+	total := 0
+	for range 20 {
+		response := httptest.NewRecorder()
+		out := &logWriter{w: response, flush: func() error { return nil }, timestamps: true, budget: budget}
+		for range writes {
+			_, _ = out.Write(make([]byte, maxHeldBytes))
+		}
+		if held := len(out.held); held > 2*maxHeldBytes || held+response.Body.Len() != writes*maxHeldBytes {
+			t.Errorf("%d bytes are held, and %d are sent", held, response.Body.Len())
+		}
+		logs = append(logs, out)
+		total += len(out.held)
 	}
-	if held := len(out.held); held > 2*maxHeldBytes || held+response.Body.Len() != 10*maxHeldBytes {
-		t.Errorf("%d bytes are held, and %d are sent", held, response.Body.Len())
+	if total == 0 || total > maxTotalHeldBytes {
+		t.Errorf("all logs hold %d bytes", total)
+	}
+	for _, out := range logs {
+		out.close()
+	}
+	if !budget.TryAcquire(maxTotalHeldBytes) {
+		t.Error("the closed logs still use the budget")
 	}
 }
 
@@ -134,7 +152,7 @@ func TestFollowedLogOutlivesTheServer(t *testing.T) {
 	stopped := make(chan struct{})
 	b := newBed(t, func(_ *bed, o *Options) {
 		o.RunStream = func(run func(context.Context)) { streams.Go(func() { run(lifetime) }) }
-		o.FollowLog = func(ctx context.Context, _ host.LogRequest, out io.Writer) error {
+		o.ReadLog = func(ctx context.Context, _ host.LogRequest, out io.Writer) error {
 			_, _ = io.WriteString(out, "before\n")
 			select {
 			case <-stopped:

@@ -257,7 +257,7 @@ type resumableConn interface {
 	RoundTrip(context.Context)
 }
 
-// withoutTLS returns the connection that carries conn if the runtime's streaming server uses TLS, and otherwise conn.
+// withoutTLS returns the connection that carries conn if that uses TLS, and otherwise conn.
 func withoutTLS(conn net.Conn) net.Conn {
 	if secure, ok := conn.(*tls.Conn); ok {
 		return secure.NetConn()

@@ -39,7 +39,10 @@ func (b *bed) forward(t *testing.T, overWebSocket bool) string {
 		t.Fatal(err)
 	}
 	ended := make(chan error, 1)
-	go func() { ended <- forwarder.ForwardPorts() }()
+	go func() {
+		defer close(ended)
+		ended <- forwarder.ForwardPorts()
+	}()
 	t.Cleanup(func() {
 		close(stop)
 		if err := <-ended; err != nil {

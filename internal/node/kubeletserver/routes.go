@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strings"
 
+	"golang.org/x/sync/semaphore"
 	"k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/apiserver/pkg/server/flagz"
 	"k8s.io/apiserver/pkg/server/healthz"
@@ -46,8 +47,8 @@ func newRouter(o *Options, host *hostStats, storage *storageCache) *router {
 // debugRoutes registers the routes that DebugOptions control.
 func (rt *router) debugRoutes(o *Options, pods podFinder, lists *podListHandler) {
 	caller := hostCaller{linkDown: o.LinkDown, linkExpected: o.LinkExpected, timeout: o.CallTimeout, clock: o.Clock}
-	logs := &containerLogHandler{o: o, pods: pods, caller: caller}
-	nodeLogs := &nodeLogHandler{conn: o.HostServices, caller: caller}
+	logs := &containerLogHandler{o: o, pods: pods, caller: caller, heldBudget: semaphore.NewWeighted(maxTotalHeldBytes)}
+	nodeLogs := &nodeLogHandler{conn: o.HostServices, caller: caller, reserveCall: o.ReserveCall}
 	repair := &repairHandler{host: repairpb.NewRepairServiceClient(o.HostServices), caller: caller}
 	streams := &streamHandler{o: o, pods: pods, caller: caller}
 

@@ -14,9 +14,13 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
+	"github.com/tombolo-dev/tombolo/internal/util/sockopt"
 )
 
 const (
@@ -24,6 +28,8 @@ const (
 	readHeaderTimeout = 30 * time.Second
 	// keepAliveTimeout is how long an idle connection stays open, as in the kubelet.
 	keepAliveTimeout = 90 * time.Second
+	// maxUnsentBytes is the TCP_NOTSENT_LOWAT of a client's socket. Without it, each stalled client pins megabytes of the pod's memory.
+	maxUnsentBytes = 64 << 10
 	// shutdownGrace is how long canceled requests get to finish before their connections are closed.
 	shutdownGrace = 5 * time.Second
 )
@@ -120,6 +126,7 @@ func (s *Server) Run(ctx context.Context) error {
 		IdleTimeout:       keepAliveTimeout,
 		// ReadTimeout and WriteTimeout are unset, because they would interrupt streams and followed logs.
 		BaseContext: func(net.Listener) context.Context { return context.WithoutCancel(ctx) }, // drain cancels the requests
+		ConnState:   limitUnsent,
 		ErrorLog:    log.New(httpErrorLog{s.auth.unauthenticatedLog}, "", 0),
 	}
 	served := make(chan error, 1)
@@ -135,6 +142,17 @@ func (s *Server) Run(ctx context.Context) error {
 	cancel()
 	s.drain(ctx, server)
 	return err
+}
+
+// limitUnsent applies maxUnsentBytes to a new connection.
+func limitUnsent(conn net.Conn, state http.ConnState) {
+	socket, ok := withoutTLS(conn).(syscall.Conn)
+	if !ok || state != http.StateNew {
+		return
+	}
+	if raw, err := socket.SyscallConn(); err == nil {
+		_ = sockopt.Set(raw, unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, maxUnsentBytes) // the connection works without it
+	}
 }
 
 // drain rejects new requests, and cancels and waits for those in flight. The connections of followed logs stay open under RunStream.

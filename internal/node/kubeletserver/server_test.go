@@ -9,6 +9,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -20,6 +21,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
+	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
@@ -212,4 +214,17 @@ func TestRunWaitsForRequests(t *testing.T) {
 	case <-time.After(50 * time.Millisecond):
 	}
 	close(finish)
+}
+
+func TestStalledClientPinsLittleSocketMemory(t *testing.T) {
+	accepted := make(chan net.Conn, 1)
+	b := newBed(t, func(_ *bed, o *Options) { o.Listener = acceptedConns{o.Listener, accepted} })
+	b.get(t, "/healthz")
+	var limit int
+	err := must((<-accepted).(*net.TCPConn).SyscallConn()).Control(func(fd uintptr) {
+		limit = must(unix.GetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT))
+	})
+	if err != nil || limit != maxUnsentBytes {
+		t.Errorf("the socket may hold %d unsent bytes, where 0 is no limit: %v", limit, err)
+	}
 }

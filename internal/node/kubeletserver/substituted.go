@@ -106,7 +106,7 @@ func (h *containerLogHandler) serveSubstitutedLog(ctx context.Context, w http.Re
 		writeText(w, logStatus(err), err.Error())
 		return
 	}
-	out := &logWriter{w: w, flush: http.NewResponseController(w).Flush}
+	out := h.newLogWriter(w, false)
 	text := log.text(h.caller.clock.Now())
 	if _, err := out.Write([]byte(text)); err != nil {
 		return // the client has disconnected

@@ -114,16 +114,16 @@ func list(dir *os.File) ([][]byte, error) {
 	return names, nil
 }
 
-// Read streams a regular file from an offset to its end.
+// Read streams a regular file from an offset to its end, or to the limit.
 func (s *Service) Read(req *nodelogspb.ReadRequest, stream grpc.ServerStreamingServer[nodelogspb.ReadResponse]) error {
 	file, _, err := s.open(string(req.GetPath()))
 	if err != nil {
 		return grpcutil.ToStatus(err)
 	}
 	defer file.Close()
-	for offset := req.GetOffset(); ; offset += chunkBytes {
+	for sent := int64(0); req.GetLimit() <= 0 || sent < req.GetLimit(); sent += chunkBytes {
 		chunk := make([]byte, chunkBytes) // gRPC may still use the previous message
-		n, err := file.ReadAt(chunk, offset)
+		n, err := file.ReadAt(chunk, req.GetOffset()+sent)
 		if n > 0 {
 			if err := stream.Send(&nodelogspb.ReadResponse{Data: chunk[:n]}); err != nil {
 				return err
@@ -136,6 +136,7 @@ func (s *Service) Read(req *nodelogspb.ReadRequest, stream grpc.ServerStreamingS
 			return grpcutil.ToStatus(fmt.Errorf("reading %q: %w", req.GetPath(), err))
 		}
 	}
+	return nil
 }
 
 // open opens a regular file or directory below Dir.

@@ -36,7 +36,7 @@ const (
 type NodeLogsServiceClient interface {
 	// Stat describes a regular file or lists a directory. A path that resolves to a place outside /var/log is NOT_FOUND.
 	Stat(ctx context.Context, in *StatRequest, opts ...grpc.CallOption) (*StatResponse, error)
-	// Read streams a regular file from an offset to its end.
+	// Read streams a regular file from an offset to its end, or to a limit.
 	Read(ctx context.Context, in *ReadRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ReadResponse], error)
 	// ReadHostLog returns the newest lines that the host process has logged. It is FAILED_PRECONDITION without such a process.
 	ReadHostLog(ctx context.Context, in *ReadHostLogRequest, opts ...grpc.CallOption) (*ReadHostLogResponse, error)
@@ -98,7 +98,7 @@ func (c *nodeLogsServiceClient) ReadHostLog(ctx context.Context, in *ReadHostLog
 type NodeLogsServiceServer interface {
 	// Stat describes a regular file or lists a directory. A path that resolves to a place outside /var/log is NOT_FOUND.
 	Stat(context.Context, *StatRequest) (*StatResponse, error)
-	// Read streams a regular file from an offset to its end.
+	// Read streams a regular file from an offset to its end, or to a limit.
 	Read(*ReadRequest, grpc.ServerStreamingServer[ReadResponse]) error
 	// ReadHostLog returns the newest lines that the host process has logged. It is FAILED_PRECONDITION without such a process.
 	ReadHostLog(context.Context, *ReadHostLogRequest) (*ReadHostLogResponse, error)

@@ -16,15 +16,18 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// logBacklog is the number of writes that may be queued before the log's reader blocks.
-const logBacklog = 64
+// At most logBacklog pieces of logPieceBytes are queued before the log's reader blocks, which bounds the memory for a stalled client.
+const (
+	logBacklog    = 64
+	logPieceBytes = 1 << 10
+)
 
-// LogReader is the part of host.LogReader that serves followed logs.
+// LogReader is the part of host.LogReader that serves logs.
 type LogReader interface {
 	ReadLog(ctx context.Context, req host.LogRequest, stdout, stderr io.Writer) error
 }
 
-// serveLog sends a log until its container has exited or the flow has ended.
+// serveLog sends a log to its end, or until the flow has ended.
 func (s *Service) serveLog(stream *streaming.Stream, log *streamingpb.FollowedLog) {
 	_ = stream.WriteMessage(&streamingpb.DialResponse{}) // a write fails only if the flow has ended, which cancels ctx
 	ctx := stream.Flow.Context()
@@ -48,7 +51,7 @@ func logRequest(log *streamingpb.FollowedLog) host.LogRequest {
 	return host.LogRequest{
 		Path:        log.GetPath(),
 		ContainerID: log.GetContainerId(),
-		Follow:      true,
+		Follow:      !log.GetSnapshot(),
 		Timestamps:  log.GetTimestamps(),
 		TailLines:   log.GetTailLines(),
 		LimitBytes:  log.GetLimitBytes(),
@@ -64,7 +67,7 @@ type logQueue struct {
 
 // Write blocks while the queue is full.
 func (q logQueue) Write(data []byte) (int, error) {
-	for chunk := range slices.Chunk(data, networkpb.ChunkBytes) {
+	for chunk := range slices.Chunk(data, logPieceBytes) {
 		q.chunks <- bytes.Clone(chunk)
 	}
 	return len(data), q.ctx.Err()
@@ -73,7 +76,7 @@ func (q logQueue) Write(data []byte) (int, error) {
 // sendTo empties the queue until it is closed, also after the flow has ended.
 func (q logQueue) sendTo(stream *streaming.Stream) {
 	for data := range q.chunks {
-		for len(q.chunks) > 0 && len(data) < networkpb.ChunkBytes {
+		for len(q.chunks) > 0 && len(data)+logPieceBytes <= networkpb.ChunkBytes {
 			data = append(data, <-q.chunks...)
 		}
 		_, _ = stream.Write(data) // Write reports the end of the flow to the log's reader

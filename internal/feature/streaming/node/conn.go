@@ -55,7 +55,7 @@ func (c *conn) Read(p []byte) (int, error) {
 
 // RoundTrip returns once the host has responded on the tunnel, the tunnel has ended, or ctx is canceled.
 func (c *conn) RoundTrip(ctx context.Context) {
-	probe, err := openFlow(ctx, c.tunnel, c.clock)
+	probe, err := openFlow(ctx, c.tunnel, placeholder, c.clock)
 	if err != nil {
 		return
 	}

@@ -4,6 +4,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"golang.org/x/sync/semaphore"
 	"google.golang.org/grpc"
 	"k8s.io/utils/clock"
 
@@ -22,6 +24,7 @@ import (
 	streamingpb "github.com/tombolo-dev/tombolo/internal/feature/streaming/pb"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
@@ -34,17 +37,20 @@ var (
 	errLinkDown = tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)
 	// placeholder fills the addresses of a flow, whose real target is in its DialRequest.
 	placeholder = netip.AddrPortFrom(netip.IPv4Unspecified(), 0)
-	flowTarget  = tunnel.Target{Protocol: networkpb.Protocol_PROTOCOL_TCP, Source: placeholder, Destination: placeholder}
 )
+
+// Calls is the part of host.Host that carries a stream in a call of its own.
+type Calls interface {
+	host.Dialer
+	ReadLog(ctx context.Context, req host.LogRequest, stdout, stderr io.Writer) error
+}
 
 // Options configure a Dialer.
 type Options struct {
-	Host grpc.ClientConnInterface
-	// Fallback is used if Lanes is nil, because the host side does not outlive the link's connection.
-	Fallback host.Dialer
-	// FallbackLog takes the place of Fallback for logs.
-	FallbackLog func(ctx context.Context, req host.LogRequest, stdout, stderr io.Writer) error
-	Lanes       *lanes.Hub
+	Host  grpc.ClientConnInterface
+	Calls Calls
+	// Lanes is nil if the host side does not outlive the link's connection.
+	Lanes *lanes.Hub
 	// LastSeen returns when the link last received data. The connections end LinkTimeout after that.
 	LastSeen    func() time.Time
 	LinkTimeout time.Duration
@@ -58,14 +64,16 @@ type Dialer struct {
 	lifetime context.Context
 	cancel   context.CancelFunc
 	running  sync.WaitGroup
+	calls    *semaphore.Weighted
 
 	mu      sync.Mutex
 	current *tunnel.Resumable
+	bursts  bursts
 }
 
 // NewDialer returns a Dialer whose connections end when ctx is canceled. The caller must call Close.
 func NewDialer(ctx context.Context, o Options) *Dialer {
-	d := &Dialer{opts: o}
+	d := &Dialer{opts: o, calls: semaphore.NewWeighted(maxCalls)}
 	d.lifetime, d.cancel = context.WithCancel(ctx)
 	return d
 }
@@ -83,21 +91,36 @@ func (d *Dialer) Close() {
 
 // DialStreaming implements host.Dialer. ctx bounds only the dial.
 func (d *Dialer) DialStreaming(ctx context.Context, address string) (net.Conn, error) {
-	if d.opts.Lanes == nil {
-		return d.opts.Fallback.DialStreaming(ctx, address)
+	if !d.resumes() {
+		if release, ok := d.ReserveCall(); ok {
+			return d.dialInCall(ctx, address, release)
+		}
 	}
-	conn, err := d.open(ctx, &streamingpb.DialRequest{Address: address})
+	conn, err := d.open(ctx, sessionStream, &streamingpb.DialRequest{Address: address})
 	if err != nil {
 		return nil, err
 	}
 	return conn, nil
 }
 
+// resumes reports whether a flow survives the replacement of the link's connection.
+func (d *Dialer) resumes() bool { return d.opts.Lanes != nil }
+
+func (d *Dialer) dialInCall(ctx context.Context, address string, release func()) (net.Conn, error) {
+	conn, err := d.opts.Calls.DialStreaming(ctx, address)
+	if err != nil {
+		release()
+		return nil, err
+	}
+	return reservedConn{Conn: conn, release: release}, nil
+}
+
 // open returns a flow to the request's target.
-func (d *Dialer) open(ctx context.Context, request *streamingpb.DialRequest) (*conn, error) {
+func (d *Dialer) open(ctx context.Context, kind streamKind, request *streamingpb.DialRequest) (*conn, error) {
+	source := d.source(kind)
 	for {
 		t, isNew := d.ensureTunnel()
-		conn, err := d.dial(ctx, t, request)
+		conn, err := d.dial(ctx, t, source, request)
 		switch {
 		case err == nil:
 			return conn, nil
@@ -112,8 +135,14 @@ func (d *Dialer) open(ctx context.Context, request *streamingpb.DialRequest) (*c
 	}
 }
 
-func (d *Dialer) dial(ctx context.Context, t *tunnel.Resumable, request *streamingpb.DialRequest) (*conn, error) {
-	flow, err := openFlow(ctx, t, d.opts.Clock)
+func (d *Dialer) source(kind streamKind) netip.AddrPort {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.bursts.source(kind, d.opts.Clock.Now())
+}
+
+func (d *Dialer) dial(ctx context.Context, t *tunnel.Resumable, source netip.AddrPort, request *streamingpb.DialRequest) (*conn, error) {
+	flow, err := openFlow(ctx, t, source, d.opts.Clock)
 	if err != nil {
 		return nil, fmt.Errorf("opening a flow to the host: %w: %w", err, errdefs.ErrUnavailable)
 	}
@@ -127,9 +156,9 @@ func (d *Dialer) dial(ctx context.Context, t *tunnel.Resumable, request *streami
 }
 
 // openFlow waits while the tunnel can still resume.
-func openFlow(ctx context.Context, t *tunnel.Resumable, clk clock.Clock) (*tunnel.Flow, error) {
+func openFlow(ctx context.Context, t *tunnel.Resumable, source netip.AddrPort, clk clock.Clock) (*tunnel.Flow, error) {
 	for {
-		flow, err := t.Open(flowTarget)
+		flow, err := t.Open(tunnel.Target{Protocol: networkpb.Protocol_PROTOCOL_TCP, Source: source, Destination: placeholder})
 		if !errors.Is(err, errLinkDown) || t.Err() != nil {
 			return flow, err
 		}
@@ -148,8 +177,8 @@ func (d *Dialer) ensureTunnel() (_ *tunnel.Resumable, isNew bool) {
 	}
 	t := tunnel.NewResumable(tunnel.ResumableOptions{
 		Limits: streaming.Limits, EvenIDs: true, Metrics: tunnel.NewMetrics(nil), Clock: d.opts.Clock,
-		Hub:     d.opts.Lanes,
-		Timeout: d.opts.LinkTimeout,
+		Hub:     cmp.Or(d.opts.Lanes, lanes.NewHub(nil)),
+		Timeout: liveness.ClampTimeout(d.opts.LinkTimeout), // unix:// has none
 		Logger:  d.opts.Logger,
 	})
 	d.current = t

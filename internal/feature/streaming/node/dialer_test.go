@@ -7,7 +7,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
-	"errors"
 	"io"
 	"log/slog"
 	"net"
@@ -31,7 +30,11 @@ const (
 	linkTimeout    = time.Minute
 )
 
-var errFallback = errors.New("the fallback was dialed")
+// calls implements Calls.
+type calls struct {
+	dialFunc
+	logFunc
+}
 
 type dialFunc func(address string) (net.Conn, error)
 
@@ -61,7 +64,6 @@ func newRig(t *testing.T) *rig {
 	}
 	r.Dialer = NewDialer(t.Context(), Options{
 		Host:        client,
-		Fallback:    dialFunc(func(string) (net.Conn, error) { return nil, errFallback }),
 		Lanes:       lanes.NewHub(nil),
 		LastSeen:    func() time.Time { return time.Time{} },
 		LinkTimeout: linkTimeout,
@@ -188,12 +190,29 @@ func TestConnectionFailsAtTheLinkTimeout(t *testing.T) {
 	})
 }
 
-func TestDialerUsesTheFallbackWithoutLanes(t *testing.T) {
+func TestOnlyAFewSessionsAreCallsWithoutLanes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t)
-		r.opts.Lanes = nil
-		if _, err := r.DialStreaming(t.Context(), runtimeAddress); !errors.Is(err, errFallback) {
-			t.Errorf("got %v", err)
+		r.opts.Lanes, r.opts.LinkTimeout = nil, 0
+		called := 0
+		r.opts.Calls = calls{dialFunc: func(string) (net.Conn, error) {
+			called++
+			near, far := net.Pipe()
+			r.runtime <- far
+			return near, nil
+		}}
+		r.startHost()
+		first, _ := r.open()
+		for range maxCalls {
+			r.open()
+		}
+		if called != maxCalls {
+			t.Errorf("%d sessions are calls, want %d", called, maxCalls)
+		}
+		first.Close()
+		r.open()
+		if called != maxCalls+1 {
+			t.Error("a closed session has kept its room")
 		}
 	})
 }

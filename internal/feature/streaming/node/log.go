@@ -18,25 +18,41 @@ import (
 
 var errLogUnreadable = errors.New("the host failed to read the log file; its own log has the cause")
 
-// FollowLog writes a container's stdout and stderr to out, until the container has exited or ctx is canceled. req.Follow must be set.
-func (d *Dialer) FollowLog(ctx context.Context, req host.LogRequest, out io.Writer) error {
-	if d.opts.Lanes == nil {
-		return d.opts.FallbackLog(ctx, req, out, out)
+// noContainer is the ID of no container. A host of 0.11 follows every log in the tunnel, and stops at the end of the file only if the
+// container has exited or does not exist.
+const noContainer = "none"
+
+// ReadLog writes a container's stdout and stderr to out. With req.Follow, it returns when the container has exited or ctx is canceled.
+func (d *Dialer) ReadLog(ctx context.Context, req host.LogRequest, out io.Writer) error {
+	if !req.Follow || !d.resumes() {
+		if release, ok := d.ReserveCall(); ok {
+			defer release()
+			return d.opts.Calls.ReadLog(ctx, req, out, out)
+		}
 	}
-	conn, err := d.open(ctx, &streamingpb.DialRequest{Log: &streamingpb.FollowedLog{
+	return d.readLogInTunnel(ctx, req, out)
+}
+
+func (d *Dialer) readLogInTunnel(ctx context.Context, req host.LogRequest, out io.Writer) error {
+	log := &streamingpb.FollowedLog{
 		Path:        req.Path,
 		ContainerId: req.ContainerID,
 		Timestamps:  req.Timestamps,
 		TailLines:   req.TailLines,
 		LimitBytes:  req.LimitBytes,
 		Since:       timestamppb.New(req.Since),
-	}})
+		Snapshot:    !req.Follow,
+	}
+	if !req.Follow {
+		log.ContainerId = noContainer
+	}
+	conn, err := d.open(ctx, logStream, &streamingpb.DialRequest{Log: log})
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, conn.Flow.Close)()
-	_, err = io.Copy(out, conn)
+	_, err = io.CopyBuffer(out, conn, make([]byte, networkpb.ChunkBytes))
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()

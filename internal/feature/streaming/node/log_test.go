@@ -25,10 +25,10 @@ func (f logFunc) ReadLog(ctx context.Context, req host.LogRequest, stdout, stder
 	return f(ctx, req, stdout, stderr)
 }
 
-// followLog returns the output of FollowLog, which ends with the error.
+// followLog returns the output of ReadLog, which ends with the error.
 func (r *rig) followLog(ctx context.Context, req host.LogRequest) io.Reader {
 	reader, writer := io.Pipe()
-	go func() { writer.CloseWithError(r.FollowLog(ctx, req, writer)) }()
+	go func() { writer.CloseWithError(r.ReadLog(ctx, req, writer)) }()
 	return reader
 }
 
@@ -109,17 +109,6 @@ func TestUnreadableLogReturnsItsLinesAndAnError(t *testing.T) {
 		r.startHost()
 		if got, err := io.ReadAll(r.followLog(t.Context(), host.LogRequest{Follow: true})); string(got) != "1\n" || !errors.Is(err, errLogUnreadable) {
 			t.Errorf("got %q, %v", got, err)
-		}
-	})
-}
-
-func TestLogUsesTheFallbackWithoutLanes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		r := newRig(t)
-		r.opts.FallbackLog = func(context.Context, host.LogRequest, io.Writer, io.Writer) error { return errFallback }
-		r.opts.Lanes = nil
-		if err := r.FollowLog(t.Context(), host.LogRequest{Follow: true}, io.Discard); !errors.Is(err, errFallback) {
-			t.Errorf("got %v", err)
 		}
 	})
 }

@@ -31,7 +31,7 @@ type DialRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The host:port of the runtime's streaming server. The host denies every other address.
 	Address string `protobuf:"bytes,1,opt,name=address,proto3" json:"address,omitempty"`
-	// A log to follow, instead of an address. The flow's data is then the container's stdout and stderr. The host half-closes the flow at
+	// A log to read, instead of an address. The flow's data is then the container's stdout and stderr. The host half-closes the flow at
 	// the end of the log, and aborts it after an error.
 	Log           *FollowedLog `protobuf:"bytes,2,opt,name=log,proto3" json:"log,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -96,7 +96,9 @@ type FollowedLog struct {
 	// Maximum number of bytes; unlimited if negative.
 	LimitBytes int64 `protobuf:"varint,5,opt,name=limit_bytes,json=limitBytes,proto3" json:"limit_bytes,omitempty"`
 	// Lines before this time are omitted.
-	Since         *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=since,proto3" json:"since,omitempty"`
+	Since *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=since,proto3" json:"since,omitempty"`
+	// Whether the log ends at the present end of its file instead. A host of 0.11 ignores it.
+	Snapshot      bool `protobuf:"varint,7,opt,name=snapshot,proto3" json:"snapshot,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -173,6 +175,13 @@ func (x *FollowedLog) GetSince() *timestamppb.Timestamp {
 	return nil
 }
 
+func (x *FollowedLog) GetSnapshot() bool {
+	if x != nil {
+		return x.Snapshot
+	}
+	return false
+}
+
 // DialResponse reports whether the host has connected to the target.
 type DialResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -235,7 +244,7 @@ const file_streaming_proto_rawDesc = "" +
 	"\x0fstreaming.proto\x12\x14tombolo.streaming.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\rnetwork.proto\"\\\n" +
 	"\vDialRequest\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x123\n" +
-	"\x03log\x18\x02 \x01(\v2!.tombolo.streaming.v1.FollowedLogR\x03log\"\xd6\x01\n" +
+	"\x03log\x18\x02 \x01(\v2!.tombolo.streaming.v1.FollowedLogR\x03log\"\xf2\x01\n" +
 	"\vFollowedLog\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12!\n" +
 	"\fcontainer_id\x18\x02 \x01(\tR\vcontainerId\x12\x1e\n" +
@@ -246,7 +255,8 @@ const file_streaming_proto_rawDesc = "" +
 	"tail_lines\x18\x04 \x01(\x03R\ttailLines\x12\x1f\n" +
 	"\vlimit_bytes\x18\x05 \x01(\x03R\n" +
 	"limitBytes\x120\n" +
-	"\x05since\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\"<\n" +
+	"\x05since\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x12\x1a\n" +
+	"\bsnapshot\x18\a \x01(\bR\bsnapshot\"<\n" +
 	"\fDialResponse\x12\x14\n" +
 	"\x05error\x18\x01 \x01(\tR\x05error\x12\x16\n" +
 	"\x06denied\x18\x02 \x01(\bR\x06denied2Z\n" +

@@ -30,8 +30,8 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// StreamingService carries exec, attach, port-forward and followed logs in a tunnel, so that they survive a replaced connection. A host
-// process that does not outlive its link omits it, and the node then uses HostService.Dial and HostService.ReadLog.
+// StreamingService carries exec, attach, port-forward and logs in a tunnel, so that they share one memory budget and survive a replaced
+// connection.
 type StreamingServiceClient interface {
 	// Tunnel is like NetworkService.ResumableTunnel. The node opens one TCP flow per connection, which the host confirms at once. The flow
 	// starts with a DialRequest and a DialResponse, each behind its size as a varint. A flow without a request only tests the link.
@@ -63,8 +63,8 @@ type StreamingService_TunnelClient = grpc.BidiStreamingClient[networkpb.Segment,
 // All implementations must embed UnimplementedStreamingServiceServer
 // for forward compatibility.
 //
-// StreamingService carries exec, attach, port-forward and followed logs in a tunnel, so that they survive a replaced connection. A host
-// process that does not outlive its link omits it, and the node then uses HostService.Dial and HostService.ReadLog.
+// StreamingService carries exec, attach, port-forward and logs in a tunnel, so that they share one memory budget and survive a replaced
+// connection.
 type StreamingServiceServer interface {
 	// Tunnel is like NetworkService.ResumableTunnel. The node opens one TCP flow per connection, which the host confirms at once. The flow
 	// starts with a DialRequest and a DialResponse, each behind its size as a varint. A flow without a request only tests the link.
