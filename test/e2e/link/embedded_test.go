@@ -107,6 +107,9 @@ func embeddedNode(f *framework.Fixture, _ *v1.Pod) {
 	if s := node.Status; s.Capacity.Memory().IsZero() || s.Capacity.Pods().Value() != 110 || !strings.HasPrefix(s.NodeInfo.ContainerRuntimeVersion, "containerd://") {
 		f.Errorf("capacity %v and node info %+v, want the host's", s.Capacity, s.NodeInfo)
 	}
+	if slices.Contains(node.Status.DeclaredFeatures, webSocketsFeature) {
+		f.Errorf("the Node declares %s, which virtual-kubelet's routes lack", webSocketsFeature)
+	}
 }
 
 func embeddedLogs(f *framework.Fixture, pod *v1.Pod) {

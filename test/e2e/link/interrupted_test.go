@@ -1,0 +1,158 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package link
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/rest"
+
+	"github.com/tombolo-dev/tombolo/test/bench/results"
+	"github.com/tombolo-dev/tombolo/test/framework"
+	"github.com/tombolo-dev/tombolo/test/nodes"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+const webSocketsFeature = "ExtendWebSocketsToKubelet"
+
+// TestInterruptedCommandsFail kills each process on the path of kubectl exec and attach. A killed kubelet is the control. Before
+// Kubernetes 1.36, and with SPDY, kubectl reports success for that kubelet.
+func TestInterruptedCommandsFail(t *testing.T) {
+	t.Parallel()
+	t.Run("kubelet", func(t *testing.T) {
+		t.Parallel()
+		framework.OnSharedNode(t).RequireKubernetes("1.36", webSocketsFeature)
+		env := framework.NewEnvironment(t, testbed.Options{})
+		host, err := env.Cluster.AddHost(t.Context(), "control", testbed.HostOptions{})
+		framework.Must(t, err)
+		kubelet, err := nodes.Start(t.Context(), env.Cluster, host, nodes.Kubelet, "")
+		framework.Must(t, err)
+		f := framework.NewFixture(t, env.AttachNode(t, host.Name(), host))
+		requireWebSockets(f)
+		requireFailure(f, "kubelet", []bool{true}, func() { framework.Must(t, kubelet.Processes[0].Kill()) })
+	})
+	t.Run("tombolo", func(t *testing.T) {
+		t.Parallel()
+		f := framework.NewFixture(t, framework.StartOnSelectedLink(t))
+		both := []bool{true, false}
+		requireFailure(f, "node", both, func() { f.KillNodeProcess(t) })
+		f.RestartNodeProcess(t)
+		requireFailure(f, "containerd", both, func() { framework.Must(t, f.Host.StopContainerd(t.Context())) })
+		framework.Must(t, f.Host.StartContainerd(t.Context()))
+		f.RequireHostProcess()
+		requireFailure(f, "host", both, func() {
+			f.KillHostProcess(t)
+			framework.Must(t, f.RestartHostProcess(t.Context()))
+		})
+		t.Run("declared", func(t *testing.T) { requireWebSockets(f.Subtest(t)) })
+	})
+}
+
+func requireWebSockets(f *framework.Fixture) {
+	f.Helper()
+	f.RequireKubernetes("1.36", webSocketsFeature)
+	if declared := framework.NodeObject(f).Status.DeclaredFeatures; !slices.Contains(declared, webSocketsFeature) {
+		f.Errorf("the Node declares %v", declared)
+	}
+}
+
+// requireFailure starts exec and attach with and without WebSockets, and requires that kubectl fails after kill.
+func requireFailure(f *framework.Fixture, victim string, webSockets []bool, kill func()) {
+	f.Helper()
+	const script = `while :; do echo tick; sleep 0.1; done`
+	pod := f.AwaitPodReady(f.CreatePod(f.NewPod(victim, script, framework.TolerateNodeOutages)))
+	waits := map[string]func() error{}
+	for _, enabled := range webSockets {
+		for _, args := range [][]string{{"exec", pod.Name, "--", "sh", "-c", script}, {"attach", pod.Name}} {
+			cmd := f.KubectlCommand(f.Context(), args...)
+			cmd.Env = append(cmd.Environ(), fmt.Sprint("KUBECTL_REMOTE_COMMAND_WEBSOCKETS=", enabled))
+			var stderr strings.Builder
+			cmd.Stderr = &stderr
+			stdout, err := cmd.StdoutPipe()
+			framework.Must(f.T, err)
+			framework.Must(f.T, cmd.Start())
+			if _, err := io.ReadFull(stdout, make([]byte, 1)); err != nil {
+				f.Fatalf("kubectl %s printed nothing: %v: %s", args[0], cmd.Wait(), &stderr)
+			}
+			waits[fmt.Sprintf("kubectl %s (WebSocket: %v)", args[0], enabled)] = func() error {
+				_, _ = io.Copy(io.Discard, stdout)
+				err := cmd.Wait()
+				f.Log(victim, args[0], enabled, err, stderr.String())
+				return err
+			}
+		}
+	}
+	kill()
+	for name, wait := range waits {
+		if wait() == nil {
+			f.Errorf("%s exited with 0 after the loss of the %s process", name, victim)
+		}
+	}
+}
+
+// TestStalledLogReadersShareABudget has many clients request a large log, and read only its first byte.
+func TestStalledLogReadersShareABudget(t *testing.T) {
+	testbed.Long(t)
+	t.Parallel()
+	const readers, lines, lineBytes, allowedMiB = 330, 9000, 1000, 200
+	f := framework.NewFixture(t, framework.StartOnSelectedLink(t))
+	script := fmt.Sprintf(`yes $(printf %%0%dd 0) | head -n %d; touch /marks/logged; exec sleep 1d`, lineBytes-1, lines)
+	pod := f.AwaitPodReady(f.CreatePod(f.NewPod("verbose", script)))
+	f.AwaitMark("logged")
+	before := peakMiB(f)
+	open := logOpener(f, pod)
+	var last io.Reader
+	for range readers {
+		last = open()
+	}
+	if got := len(f.Kubectl("logs", pod.Name)); got != lines*lineBytes {
+		t.Errorf("another reader got %d of %d bytes", got, lines*lineBytes)
+	}
+	f.Kubectl("exec", pod.Name, "--", "true")
+	if n, err := io.Copy(io.Discard, last); err != nil || 1+n != lines*lineBytes {
+		t.Errorf("a resumed reader got %d of %d bytes: %v", 1+n, lines*lineBytes, err)
+	}
+	grown := peakMiB(f) - before
+	t.Logf("the node process has grown by %d MiB", grown)
+	if grown > allowedMiB {
+		t.Errorf("the node process has grown by more than %d MiB", allowedMiB)
+	}
+}
+
+// logOpener returns a function that requests a pod's log and reads its first byte. It bypasses the API server, which would buffer 4 MiB
+// for each reader.
+func logOpener(f *framework.Fixture, pod *v1.Pod) func() io.Reader {
+	status := framework.NodeObject(f).Status
+	address := net.JoinHostPort(status.Addresses[0].Address, fmt.Sprint(status.DaemonEndpoints.KubeletEndpoint.Port))
+	config := f.Env.Cluster.RESTConfig()
+	config.NextProtos = []string{"http/1.1"}
+	client, err := rest.HTTPClientFor(config)
+	framework.Must(f.T, err)
+	return func() io.Reader {
+		url := fmt.Sprintf("https://%s/containerLogs/%s/%s/main", address, pod.Namespace, pod.Name)
+		request, err := http.NewRequestWithContext(f.Context(), http.MethodGet, url, nil)
+		framework.Must(f.T, err)
+		response, err := client.Do(request) //nolint:bodyclose // closed by the cleanup
+		framework.Must(f.T, err)
+		f.Cleanup(func() { _ = response.Body.Close() })
+		if _, err := io.ReadFull(response.Body, make([]byte, 1)); err != nil || response.StatusCode != http.StatusOK {
+			f.Fatalf("got %s, %v", response.Status, err)
+		}
+		return response.Body
+	}
+}
+
+func peakMiB(f *framework.Fixture) int {
+	f.Helper()
+	peak, err := results.PeakRSS(f.NodeProcess.PID())
+	framework.Must(f.T, err)
+	return peak
+}
