@@ -61,8 +61,11 @@ func (h *containerLogHandler) serveLogs(w http.ResponseWriter, r *http.Request) 
 			h.o.Logger.Warn("Container log stream was interrupted", "path", req.Path, "container", req.ContainerID, "err", err)
 		}
 		// The status is already sent, so abort the response to keep a truncated log from looking complete. The API server hides
-		// the abort from its own clients, so also append an error line.
-		out.writeNotice(fmt.Sprintf("error: log stream interrupted: %v", err))
+		// the abort from its own clients, so also append an error line. Collectors follow with timestamps, and must not get one: Alloy
+		// would give it the present time and skip lines when it resumes, and stern would count a stamped one as a line.
+		if !req.Follow || !req.Timestamps {
+			out.writeNotice(fmt.Sprintf("error: log stream interrupted: %v", err))
+		}
 		panic(http.ErrAbortHandler)
 	}
 }

@@ -20,7 +20,7 @@ const (
 // logWriter flushes each log chunk to the client immediately. It is safe for concurrent use as both stdout and stderr.
 //
 // A client that requests timestamps may use them to resume an interrupted log, so it gets only whole lines of the container. After a
-// part of a line it would skip the rest. Alloy would give a notice the present time, and stern would count a stamped one as a line.
+// part of a line it would skip the rest.
 type logWriter struct {
 	mu         sync.Mutex
 	w          http.ResponseWriter
@@ -99,13 +99,11 @@ func (l *logWriter) finish() {
 	_ = l.send(nil)
 }
 
-// writeNotice appends a message on a line of its own, unless the log has timestamps. A write error means that the client has disconnected.
+// writeNotice appends a message on a line of its own, in place of the held bytes. A write error means that the client has disconnected.
 func (l *logWriter) writeNotice(line string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.timestamps {
-		return
-	}
+	l.release()
 	if l.midLine {
 		line = "\n" + line
 	}

@@ -94,23 +94,31 @@ func TestOnlySPDYIsRetriedAfterAFailedUpgrade(t *testing.T) {
 
 func TestInterruptedLogWithTimestampsHasOnlyWholeLines(t *testing.T) {
 	const whole, partial = "2026-05-01T12:00:00Z one\n", "2026-05-01T12:00:01Z t"
-	for end, want := range map[error]string{errdefs.ErrUnavailable: whole, nil: whole + partial} {
-		t.Run(fmt.Sprint(end), func(t *testing.T) {
+	for _, test := range []struct {
+		follow bool
+		end    error
+		want   string
+	}{
+		{true, nil, whole + partial},
+		{true, errdefs.ErrUnavailable, whole},
+		{false, errdefs.ErrUnavailable, whole + "error: log stream interrupted: unavailable\n"},
+	} {
+		t.Run(fmt.Sprint(test.follow, test.end), func(t *testing.T) {
 			b := newBed(t, func(b *bed, _ *Options) {
 				b.logs.log = func(_ context.Context, _ host.LogRequest, stdout, _ io.Writer) error {
 					_, _ = io.WriteString(stdout, whole[:5])
 					_, _ = io.WriteString(stdout, whole[5:]+partial)
-					return end
+					return test.end
 				}
 			})
-			resp, err := b.client(t, "admin", nil).Get(b.url + "/containerLogs/ns/web/app?follow=true&timestamps=true")
+			resp, err := b.client(t, "admin", nil).Get(fmt.Sprint(b.url, "/containerLogs/ns/web/app?timestamps=true&follow=", test.follow))
 			if err != nil {
 				t.Fatal(err)
 			}
 			body, err := io.ReadAll(resp.Body)
 			_ = resp.Body.Close()
-			if string(body) != want || (err == nil) != (end == nil) {
-				t.Errorf("a log that ends with %v: got %q, %v; want %q", end, body, err, want)
+			if string(body) != test.want || (err == nil) != (test.end == nil) {
+				t.Errorf("got %q, %v; want %q", body, err, test.want)
 			}
 		})
 	}
