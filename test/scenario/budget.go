@@ -19,6 +19,9 @@ const (
 	rounding       = 1500 * time.Millisecond
 )
 
+// housekeepingPeriod is how often a node looks for orphans.
+const housekeepingPeriod = 2 * time.Second
+
 // deletion is one deletion request.
 type deletion struct{ at, grace time.Duration }
 
@@ -178,10 +181,12 @@ func (g *Guard) deadline(p *podFacts, now time.Duration) time.Duration {
 	}
 	deadline := never
 	for i, a := range p.deletions {
-		if g.missedForce(p, now) {
+		begin := max(g.deletionKnownBy(p, i), started)
+		if begin <= now && g.missedForce(p, now) { // a later process finds an orphan, and confirms its deletion
 			a.grace = p.longestGrace()
+			begin = g.knownBy(begin + housekeepingPeriod)
 		}
-		if begin := max(g.deletionKnownBy(p, i), started); begin <= now {
+		if begin <= now {
 			deadline = min(deadline, begin+relistDelay+a.grace+g.refundable(begin, now))
 		}
 	}
