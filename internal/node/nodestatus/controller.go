@@ -54,7 +54,7 @@ type Options struct {
 	LinkTimeout time.Duration
 	// Pods returns the pods that are bound to the Node, and whether that list is complete. It must not block.
 	Pods func() (pods []*v1.Pod, known bool)
-	// DaemonSets, if set, lists those of all namespaces. A new Node then takes other pods only after theirs.
+	// DaemonSets, if set, lists those of all namespaces. A new machine then takes other pods only after theirs.
 	DaemonSets appsv1client.DaemonSetInterface
 	// AddressType, if set, replaces Config.AddressType before each update. current is the type that the Node has, or "".
 	AddressType func(ctx context.Context, current v1.NodeAddressType) v1.NodeAddressType
@@ -85,6 +85,7 @@ type Controller struct {
 	// State of the sync loop, accessed only by its goroutine.
 	oomCursor    oomCursor
 	skew         skew
+	machine      machineID
 	firstTest    firstTest
 	hold         daemonHold
 	outdated     outdatedHost
@@ -102,6 +103,8 @@ type Controller struct {
 	server       serverVersion
 	// resolvConf is the content of the host's resolv.conf when it was last checked, or nil.
 	resolvConf *string
+	// staleTopology is set while the Node may have the CSI topology labels of a former machine.
+	staleTopology bool
 	// runtimeOutdated is set while the host reports that containerd needs a restart.
 	runtimeOutdated bool
 	// controllersMissing is set while the host lacks a cgroup controller that only some pods need.
@@ -236,8 +239,9 @@ func (c *Controller) compute(ctx context.Context, s *machine.State) *v1.Node {
 	} else if c.sent != nil {
 		prior = c.sent.Status.Conditions
 	}
-	preexisting := c.preexisting != nil || !c.registering && api != nil
-	faults, unready := c.problems(s, preexisting, prior, now)
+	topologyErr := c.followMachine(ctx, node, api)
+	faults, unready := c.problems(s, prior, now)
+	unready = append(unready, topologyErr)
 	readyCondition := ready(withReportedOutage(s, prior), node.Status.Capacity, unready, c.statusWithoutLink(s, prior, now))
 	hold := c.holdCause(ctx, node, api, readyCondition.Status == v1.ConditionTrue)
 	node.Status.Conditions = conditions(s, faultConditions(faults, prior), readyCondition, c.opts.Pressure(), hold, prior, now)

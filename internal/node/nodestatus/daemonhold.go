@@ -18,7 +18,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/nodematch"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
-	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
 const (
@@ -30,7 +29,7 @@ const (
 	reasonDaemonsNotBound = "DaemonSetPodsNotBound"
 )
 
-// daemonHold keeps other pods off a new Node until those of its DaemonSets are bound, because Pending pods would leave them no room.
+// daemonHold keeps other pods off a new machine until those of its DaemonSets are bound, because Pending pods would leave them no room.
 type daemonHold struct {
 	// sets is nil until the list has succeeded.
 	sets *appsv1.DaemonSetList
@@ -39,15 +38,13 @@ type daemonHold struct {
 	over    bool
 }
 
-// holdCause returns what the Node still waits for, or "". Once that is "", it stays so. api is the Node in the API, or nil.
+// holdCause returns what the Node still waits for, or "". Once that is "", it stays so for this machine. api is the Node in the API, or nil.
 func (c *Controller) holdCause(ctx context.Context, desired, api *v1.Node, ready bool) string {
 	if c.hold.over {
 		return ""
 	}
-	// A process continues the hold of its predecessor, but starts none for an existing Node.
-	established := !c.registering && api != nil && !pressure.AwaitsDaemonSets(api)
 	cause := ""
-	if c.opts.DaemonSets != nil && !established {
+	if c.opts.DaemonSets != nil {
 		cause = c.missingDaemons(ctx, cmp.Or(api, desired))
 	}
 	if ready && c.hold.readyAt.IsZero() {

@@ -34,8 +34,13 @@
 //   - NetworkUnavailable belongs to a cloud's route controller, which resets it. The pods on hosts often have to tolerate its taint.
 //   - A cordon is indistinguishable from one that an administrator requests meanwhile, and would persist after a rollback.
 //
-// A pool's new Node uses the same condition, with the reason AwaitingDaemonSets and without the label, until its DaemonSets' pods are
+// A pool's new machine uses the same condition, with the reason AwaitingDaemonSets and without the label, until its DaemonSets' pods are
 // bound. The condition arrives no later than Ready, and the node controller adds a taint before it removes another, so there is no gap.
+//
+// # A new machine
+//
+// A machine is new if its Node is, or if that Node names another claim or system UUID. The Node then loses the labels that the former
+// machine's CSI drivers have added, and is NotReady during the host's test sandbox. A restart of either process, or a reboot, does neither.
 //
 // # Differences from the kubelet
 //

@@ -22,22 +22,22 @@ import (
 var faultKinds = []v1.NodeConditionType{diagnostics.PodStartBlocked, diagnostics.ClusterNetworkUnavailable, diagnostics.ConditionHostOutdated}
 
 const (
-	// firstTestTimeout is how long a new Node waits for its host's test sandbox. It covers two pulls whose packets a firewall drops.
+	// firstTestTimeout is how long a new machine waits for its test sandbox. It covers two pulls whose packets a firewall drops.
 	firstTestTimeout = 2 * time.Minute
 	// blockingSkew is the least error of a clock that explains a rejected certificate. CAs backdate their certificates by about an hour.
 	blockingSkew = time.Hour
 )
 
-// firstTest keeps a new Node NotReady during its host's test, because pending pods would be bound to it at once.
+// firstTest keeps the Node of a new machine NotReady during its host's test, because pending pods would be bound to it at once.
 type firstTest struct {
 	since time.Time
 	over  bool
 }
 
-// check returns an error while the Node must wait. A Node that this process has not registered may have pods, so it never waits.
-func (t *firstTest) check(s *machine.State, preexisting bool, now time.Time) error {
+// check returns an error while the Node must wait.
+func (t *firstTest) check(s *machine.State, now time.Time) error {
 	hasNetwork := s.Known() && s.NetworkError() == nil
-	if t.over || preexisting || !hasNetwork {
+	if t.over || !hasNetwork {
 		return nil
 	}
 	if t.since.IsZero() {
@@ -51,12 +51,12 @@ func (t *firstTest) check(s *machine.State, preexisting bool, now time.Time) err
 
 // problems returns the faults, and the errors of the engine and the pod network, which make the Node NotReady. Neither of the two can work
 // on an outdated host, so that is its only fault.
-func (c *Controller) problems(s *machine.State, preexisting bool, prior []v1.NodeCondition, now time.Time) ([]v1.NodeCondition, []error) {
+func (c *Controller) problems(s *machine.State, prior []v1.NodeCondition, now time.Time) ([]v1.NodeCondition, []error) {
 	engine := c.opts.Engine()
 	if outdated := c.outdated.fault(s, engine, prior, now); outdated != nil {
 		return []v1.NodeCondition{*outdated}, nil
 	}
-	return c.faults(s), []error{cmp.Or(engine, c.firstTest.check(s, preexisting, now)), s.NetworkError()}
+	return c.faults(s), []error{cmp.Or(engine, c.firstTest.check(s, now)), s.NetworkError()}
 }
 
 // faults returns all faults in the form of Options.Faults. A Node without a pod network is NotReady, and is not blocked as well, because

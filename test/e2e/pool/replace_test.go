@@ -125,6 +125,9 @@ func (s *shops) replaceBerlin(t *testing.T) {
 	s.kubectl(t, "label", "node", name, "wave=canary", "node-role.kubernetes.io/shop=")
 	s.kubectl(t, "annotate", "node", name, "example.com/address=Torstr. 1")
 	s.kubectl(t, "taint", "node", name, "example.com/shop=berlin:NoExecute")
+	// The node writes these for a CSI driver's topology.
+	s.kubectl(t, "label", "node", name, "disk.example.com/zone=a")
+	s.kubectl(t, "annotate", "node", name, `tombolo.dev/csi-topology={"version":1,"labels":{"disk.example.com/zone":"a"}}`)
 	s.attachVolume(t, name)
 	before := s.node(t, name)
 	s.RequireFailure(t, "token", "create", "--replace", name, "--output", "token").RequireOutput("is connected")
@@ -152,6 +155,9 @@ func (s *shops) replaceBerlin(t *testing.T) {
 	_, hasRole := after.Labels["node-role.kubernetes.io/shop"]
 	if after.UID != before.UID || after.Labels["wave"] != "canary" || !hasRole || after.Annotations["example.com/address"] == "" || !hasTaint {
 		t.Errorf("the Node has changed from\n%+v %+v\nto\n%+v %+v", before.ObjectMeta, before.Spec, after.ObjectMeta, after.Spec)
+	}
+	if zone := after.Labels["disk.example.com/zone"]; zone != "" {
+		t.Errorf("the Node still has the old machine's CSI zone %s", zone)
 	}
 	const claimID = "tombolo.dev/pool-claim-id"
 	if after.Status.NodeInfo.MachineID == before.Status.NodeInfo.MachineID || after.Annotations[claimID] == before.Annotations[claimID] {

@@ -24,6 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
 // annotationNodeID holds a JSON object from driver names to node IDs.
@@ -55,7 +56,7 @@ func (a *advertiser) reconcile(ctx context.Context, state *pluginclient.State) (
 	}
 	defer unlock()
 	infos, present, instances := a.registered(state)
-	input := fmt.Sprint(node.UID, node.Annotations[annotationNodeID], instances)
+	input := fmt.Sprint(node.UID, node.Annotations[annotationNodeID], node.Annotations[nodelabel.TopologyAnnotation], instances)
 	if input != a.written || len(a.absent) > 0 {
 		now, absent := a.client.ConnectedTime(), map[string]time.Duration{}
 		err := a.writeDrivers(ctx, infos, func(name string) bool {
@@ -136,8 +137,8 @@ func (m *Manager) writeDrivers(ctx context.Context, infos nodeInfos, drop func(n
 	return nil
 }
 
-// metadataPatch returns the merge patch for the Node's annotation and topology labels, or nil if they are current. Labels are never
-// removed or changed, because PersistentVolumes may select them.
+// metadataPatch returns the merge patch for the Node's annotations and topology labels, or nil if they are current. It never removes
+// or changes a label, because PersistentVolumes may select it. Package nodestatus removes the recorded ones for a new machine.
 func metadataPatch(node *v1.Node, infos nodeInfos, drop func(name string) bool) ([]byte, error) {
 	var patch struct {
 		Metadata struct {
@@ -157,7 +158,8 @@ func metadataPatch(node *v1.Node, infos nodeInfos, drop func(name string) bool) 
 				labels[key] = value
 			} else if current != value {
 				return nil, errdefs.ErrConflict.WithMessage(fmt.Sprintf(
-					"detected topology value collision: driver %s reported %q:%q but existing label is %q:%q", name, key, value, key, current))
+					"detected topology value collision: driver %s reported %q:%q but existing label is %q:%q; "+
+						"if the label is outdated, remove it with kubectl label node %s %s-", name, key, value, key, current, node.Name, key))
 			}
 		}
 	}
@@ -175,6 +177,9 @@ func metadataPatch(node *v1.Node, infos nodeInfos, drop func(name string) bool) 
 			return nil, err
 		}
 		patch.Metadata.Annotations = map[string]*string{annotationNodeID: new(string(value))}
+	}
+	if len(labels) > 0 {
+		patch.Metadata.Annotations[nodelabel.TopologyAnnotation] = new(nodelabel.RecordTopology(node, labels))
 	}
 	return json.Marshal(patch)
 }

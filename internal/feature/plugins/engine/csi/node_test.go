@@ -71,6 +71,31 @@ func TestDriverIsAdvertisedWhileItIsRegistered(t *testing.T) {
 	w.elapse("an idle node", func() bool { return !w.clock.HasWaiters() })
 }
 
+func TestOnlyTheLabelsThatADriverAddsAreRecorded(t *testing.T) {
+	const annotation = "tombolo.dev/csi-topology"
+	w := newWorld(t)
+	const want = `{"version":1,"labels":{"zone":"a"}}`
+	if got := w.node().Annotations[annotation]; got != want {
+		t.Fatalf("the record is %q, want %s", got, want)
+	}
+	replace := func(labels map[string]string) {
+		node := w.node()
+		node.Labels = labels
+		delete(node.Annotations, annotation)
+		w.Must(w.api.Tracker().Update(v1.SchemeGroupVersion.WithResource("nodes"), node, ""))
+	}
+	replace(nil) // as for a new machine whose driver has registered early
+	w.elapse("the return of the label", func() bool { return w.node().Labels["zone"] == "a" && w.node().Annotations[annotation] == want })
+
+	replace(map[string]string{"zone": "a"}) // an administrator's label
+	registration := w.offer("second", "1.0.0")
+	defer registration.Stop()
+	status := pluginrig.Receive(w.Rig, registration.Statuses)
+	if got := w.node().Annotations[annotation]; !status.GetPluginRegistered() || got != "" {
+		t.Errorf("the registration has the status %v and the record %q, want success and no record", status, got)
+	}
+}
+
 func TestUnusableDriversAreRejected(t *testing.T) {
 	w := newWorld(t)
 	reject := func(name, version, text string) {
