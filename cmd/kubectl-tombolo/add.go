@@ -31,7 +31,7 @@ import (
 )
 
 const (
-	// keptTokenValidity applies with --leave-on-shutdown, where the host needs its token at each boot.
+	// keptTokenValidity applies with --leave-on-shutdown, where the host needs its token after each power-off.
 	keptTokenValidity = 30 * 24 * time.Hour
 	readyPoll         = time.Second
 	cleanupTimeout    = 20 * time.Second
@@ -248,7 +248,7 @@ func (m *machine) disposeToken(ctx context.Context) {
 		return
 	}
 	if m.joined && m.keepsToken() {
-		m.report(fmt.Sprintf("The token %s is kept for the join at each boot. It expires in %s; repeat this command before then.", m.tokenID, m.validity))
+		m.report(fmt.Sprintf("The token %s is kept for the join after a power-off. It expires in %s; repeat this command before then.", m.tokenID, m.validity))
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)

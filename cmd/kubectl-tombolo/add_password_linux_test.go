@@ -7,28 +7,22 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 	"time"
 
 	"golang.org/x/sys/unix"
 	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/tombolo-dev/tombolo/test/terminal"
 )
 
 func TestPasswordPromptHidesInputAndRestoresTerminal(t *testing.T) {
-	keyboard, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
-	must(t, err)
-	defer keyboard.Close()
-	must(t, unix.IoctlSetPointerInt(int(keyboard.Fd()), unix.TIOCSPTLCK, 0))
-	number, err := unix.IoctlGetInt(int(keyboard.Fd()), unix.TIOCGPTN)
-	must(t, err)
-	terminal, err := os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
-	must(t, err)
-	defer terminal.Close()
+	keyboard, stdin := terminal.Open(t)
 	var prompts strings.Builder
-	reader := newPasswordReader(terminal, &prompts)
+	reader := newPasswordReader(stdin, &prompts)
 	// The abandoned read uses its descriptor after the test, so that descriptor stays open and cannot be reused.
+	var err error
 	reader.terminal, err = unix.FcntlInt(uintptr(reader.terminal), unix.F_DUPFD_CLOEXEC, 0)
 	must(t, err)
 	echoes := func() bool {

@@ -32,7 +32,7 @@ type invitationOptions struct {
 
 func (o *invitationOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.endpoint, "endpoint", "", "HOST:PORT or wss://HOST[/PATH] at which machines reach the pool; defaults to the address that the cluster states")
-	fs.BoolVar(&o.leaveOnShutdown, "leave-on-shutdown", false, "leave the pool at each shutdown, and join again at each boot while the token is valid")
+	fs.BoolVar(&o.leaveOnShutdown, "leave-on-shutdown", false, "leave the pool at a power-off, and join again at the next boot while the token is valid")
 	fs.StringVar(&o.proxy, "proxy", "", "URL of the proxy through which the machine reaches the pool")
 	fs.Var((*nodelabel.Flag)(&o.limit.Labels), "labels", "labels of the machines' Nodes, as comma-separated key=value pairs, such as location=berlin")
 	fs.StringVar(&o.limit.Replace.Node, "replace", "", "node to give to one new machine, with its labels, annotations and taints; "+

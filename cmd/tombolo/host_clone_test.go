@@ -18,7 +18,7 @@ func TestCloneLeavesAndUninstallsOnlyLocally(t *testing.T) {
 		m.write(productUUID, "1111\n")
 		m.install()
 		m.write(productUUID, "2222\n")
-		m.want(exitSuccess, "Another machine joined", m.command("join", m.invitation)...) // as at a boot with --leave-on-shutdown
+		m.want(exitSuccess, "Another machine joined", m.command("join", m.invitation)...)
 		m.want(exitSuccess, "cleaned up only locally", m.command(command)...)
 		wantContains(t, strings.Join(m.files(), " "), false, "host.pem", "machine.json")
 		m.want(exitFailure, "the pool is full", m.command("join", m.invitation)...)

@@ -90,8 +90,8 @@ boot, and keeps trying until it has joined or the pool rejects the token.`,
 	cmd.Flags().Lookup("pod-logs-dir").Usage = "directory for pod logs"
 	cmd.Flags().Lookup("containerd").Usage = "socket of an existing containerd that serves CRI; if unset, the command finds one or " +
 		"sets one up"
-	cmd.Flags().BoolVar(&o.service.leaveOnShutdown, "leave-on-shutdown", false, "leave the pool when the machine shuts down, and join "+
-		"again at boot; this stores the join token in /etc/tombolo")
+	cmd.Flags().BoolVar(&o.service.leaveOnShutdown, "leave-on-shutdown", false, "leave the pool when the machine powers off, and join "+
+		"again at the next boot; a reboot keeps the Node. This stores the join token in /etc/tombolo")
 	cmd.Flags().BoolVar(&joinAtBoot, joinscript.JoinAtBootFlag, false, "stop before the join, and join at the next boot, so that this "+
 		"machine's disk can be copied; this stores the join token in /etc/tombolo until then")
 	return cmd
@@ -103,7 +103,8 @@ func newHostUninstallCommand(p *process) *cobra.Command {
 		Use:   "uninstall",
 		Short: "Remove this machine from its pool of hosts, and uninstall Tombolo",
 		Long: `Undoes 'tombolo host install' or 'tombolo host join --install-service'. Leaves the pool as 'tombolo host leave' does, and removes
-what 'tombolo host reset' removes, the systemd units, tombolo-containerd.service with its images, and the installed binary.
+what 'tombolo host reset' removes, the systemd units, tombolo-containerd.service with its images, and the installed binary. If stdin
+is a terminal, it first asks for confirmation, as 'tombolo host leave' does.
 
 It keeps the containerd package, everything in another containerd except for Tombolo's pods, the data of hostPath and local volumes,
 and the files that you added to /etc/tombolo. It disables IPv4 forwarding if that was off before and the machine has only one
@@ -119,6 +120,11 @@ network interface. The command can be repeated after an interruption.`,
 			}
 			if err := o.validate(cmd, p); err != nil {
 				return err
+			}
+			if p.effects.Facts().Root { // Uninstall rejects any other user
+				if err := o.confirmLosses(cmd.Context(), p); err != nil {
+					return err
+				}
 			}
 			p.requireGracefulStop()
 			return explainInterruption(cmd.Context(), o.installer(p).Uninstall(cmd.Context(), o.leaveOptions(p)))

@@ -168,6 +168,9 @@ func (o *hostJoinOptions) run(cmd *cobra.Command, p *process, argument string) e
 		}
 	}
 	ctx := cmd.Context()
+	if p.inPoolUnit() {
+		return explainInterruption(ctx, j.JoinAfterPowerOff(ctx))
+	}
 	if err := j.Join(ctx); err != nil {
 		return explainInterruption(ctx, err)
 	}
@@ -228,7 +231,8 @@ func (o *serviceOptions) addFlags(fs *pflag.FlagSet) {
 	fs.BoolVar(&o.install, "install-service", false, "install, enable and start "+hostservice.HostUnit+
 		", and copy this binary to /usr/local/bin, or to /opt/bin if /usr/local/bin is read-only")
 	fs.BoolVar(&o.leaveOnShutdown, "leave-on-shutdown", false, "install "+hostservice.PoolUnit+", which makes this host leave "+
-		"its pool at shutdown and join again at boot; the join token is stored in /etc/tombolo for that purpose. Requires --install-service")
+		"its pool at a power-off and join again at the next boot; a reboot keeps the Node. The join token is stored in /etc/tombolo. "+
+		"Requires --install-service")
 }
 
 func (o *serviceOptions) check(rootDir string) []error {
@@ -245,7 +249,7 @@ func (o *hostJoinOptions) installService(ctx context.Context, p *process, j pool
 	}
 	result := "The service " + hostservice.HostUnit + " is enabled and started."
 	if o.service.leaveOnShutdown {
-		result += " The host leaves the pool at shutdown and joins again at boot."
+		result += " The host leaves the pool at a power-off and joins again at boot."
 	}
 	if err := p.system.Install(ctx, service); err != nil {
 		return fmt.Errorf("installing the service (the host has joined, and the command can be repeated): %w", err)

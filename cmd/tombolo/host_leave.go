@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/tombolo-dev/tombolo/deploy/systemd"
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 )
 
@@ -26,6 +27,7 @@ type hostLeaveOptions struct {
 	connectOptions
 	timeout time.Duration
 	force   bool
+	yes     bool
 }
 
 func newHostLeaveCommand(p *process) *cobra.Command {
@@ -38,6 +40,9 @@ func newHostLeaveCommand(p *process) *cobra.Command {
 that is shorter, the remaining pods are deleted instead. DaemonSet pods terminate last. When all are gone or --timeout has passed,
 the pool deletes the Node and frees the slot. The command then removes the pods that are left on this machine and the host's
 certificate.
+
+If stdin is a terminal, the command first names the pods without a controller and the emptyDir volumes, and asks for confirmation.
+It also asks if it cannot determine them.
 
 Run it while 'tombolo host' and containerd are running, because they terminate the pods. 'tombolo host' then waits for the next
 'tombolo host join'. The command can be repeated after an interruption.`,
@@ -55,13 +60,18 @@ Run it while 'tombolo host' and containerd are running, because they terminate t
 				_, err := fmt.Fprintf(p.stdout, "The host stays in its pool, because %s.\n", sanitize(reason))
 				return err
 			}
-			if member.Exists() { // an installation that failed after its join is still pending
-				if err := o.endPendingJoin(p); err != nil {
+			if member.Exists() {
+				if err := o.confirmLosses(cmd.Context(), p); err != nil {
+					return err
+				}
+				if err := o.endPendingJoin(p); err != nil { // an installation that failed after its join is still pending
 					return err
 				}
 			}
 			p.requireGracefulStop()
-			return explainInterruption(cmd.Context(), member.Leave(cmd.Context(), o.leaveOptions(p)))
+			options := o.leaveOptions(p)
+			options.PowerOff = p.inPoolUnit()
+			return explainInterruption(cmd.Context(), member.Leave(cmd.Context(), options))
 		},
 	}
 	o.addFlags(cmd.Flags())
@@ -80,6 +90,7 @@ func (o *hostLeaveOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.proxy, "proxy", "", "proxy through which to reach the pool; defaults to the proxy that this host used to join")
 	fs.DurationVar(&o.timeout, "timeout", defaultLeaveTimeout, "how long to wait for pods to terminate before the pool deletes this "+
 		"host's Node; 0 deletes the Node immediately")
+	fs.BoolVar(&o.yes, "yes", false, "do not ask for confirmation at a terminal")
 }
 
 func (o *hostLeaveOptions) validate(cmd *cobra.Command, p *process) error {
@@ -96,6 +107,12 @@ func (o *hostLeaveOptions) leaveOptions(p *process) poolhost.LeaveOptions {
 		},
 		Warn: p.warn,
 	}
+}
+
+// inPoolUnit reports whether tombolo-pool.service runs the command, at a power-off or at boot.
+func (p *process) inPoolUnit() bool {
+	_, set := p.lookupEnv(systemd.PoolUnitVariable)
+	return set
 }
 
 func (p *process) warn(err error) { fmt.Fprintf(p.stderr, "Warning: %s\n", sanitize(err.Error())) }

@@ -6,6 +6,7 @@ package main
 import (
 	"context"
 	"errors"
+	"io"
 	"io/fs"
 	"log/slog"
 	"net"
@@ -47,6 +48,8 @@ type commandPool struct {
 	effects *fakeEffects
 	// env holds further environment variables of the commands.
 	env map[string]string
+	// stdin is the commands' input, or nil.
+	stdin io.Reader
 }
 
 func newCommandPool(t *testing.T, size int) *commandPool {
@@ -113,6 +116,9 @@ func (c *commandPool) start(ctx context.Context, args ...string) (out *output, w
 		},
 		stdin: strings.NewReader(""), stdout: out, stderr: out, clock: fastClock{}, system: c.system,
 		poolClient: func(string) (kubernetes.Interface, error) { return c.api, nil },
+	}
+	if c.stdin != nil {
+		p.stdin = c.stdin
 	}
 	if c.effects != nil {
 		p.effects, p.clock = c.effects, c.effects
@@ -535,7 +541,7 @@ func TestLeaveCanSpareAProtectedMachine(t *testing.T) {
 func TestJoinInstallsTheService(t *testing.T) {
 	c, m := newCommandPool(t, 1), newPoolMachine(t)
 	invitation, _ := c.token()
-	c.want(exitSuccess, "leaves the pool at shutdown", m.host("join", invitation, "--install-service", "--leave-on-shutdown")...)
+	c.want(exitSuccess, "leaves the pool at a power-off", m.host("join", invitation, "--install-service", "--leave-on-shutdown")...)
 	for path, want := range map[string]string{
 		"etc/tombolo/pool-token": invitation + "\n",
 		"systemctl.log":          "restart tombolo-host.service\nenable --now tombolo-pool.service\n",

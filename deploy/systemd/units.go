@@ -3,7 +3,10 @@
 
 package systemd
 
-import _ "embed" // for go:embed
+import (
+	_ "embed" // for go:embed
+	"regexp"
+)
 
 // HostUnit is tombolo-host.service.
 //
@@ -15,10 +18,20 @@ var HostUnit string
 //go:embed joined.conf
 var JoinedDropIn string
 
-// PoolUnit is tombolo-pool.service, which joins a pool at boot and leaves it at shutdown.
+// PoolUnit is tombolo-pool.service, which leaves a pool at a power-off, and joins it again at the next boot.
 //
 //go:embed tombolo-pool.service
 var PoolUnit string
+
+// PoolUnitVariable is set for the commands of PoolUnit. It is no flag, because the host may revert to release 0.11, which would reject one.
+const PoolUnitVariable = "TOMBOLO_POOL_UNIT"
+
+// StopAtPowerOff returns the ExecStop setting of PoolUnit with another shell script, which runs only if the machine powers off or halts.
+// The script must contain no single quote.
+func StopAtPowerOff(script string) string {
+	condition := regexp.MustCompile(`(?m)^ExecStop=.*\\$`).FindString(PoolUnit)
+	return condition + "\n  " + script + "'"
+}
 
 // ContainerdUnit is tombolo-containerd.service, the containerd instance of "tombolo host install".
 //

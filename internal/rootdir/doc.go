@@ -31,5 +31,7 @@
 //   - link/machine.json has the IDs of the machine that joined, which its clones lack. Without it, the host records its own machine when it
 //     starts. The ALPN entry tombolo-machine/1/... carries them to the node.
 //   - link/endpoints.json has the addresses of the host's pool. Without it, the host uses only --connect.
+//   - link/power-off.json marks a leave at a power-off, after which the host joins again at boot. A damaged file, or one of another
+//     version, counts as missing.
 //   - link/protection.json has the reason why an autoscaled machine is protected. A damaged file, or one of another version, protects it.
 package rootdir

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os/exec"
 	"regexp"
 	"slices"
 	"strconv"
@@ -68,7 +69,16 @@ func (h *Host) launcher() *nodes.Tombolo {
 
 // Tombolo runs a subcommand of "tombolo host" on the host, and returns its standard output. The error includes its standard error.
 func (h *Host) Tombolo(ctx context.Context, args ...string) (string, error) {
-	return h.Exec(ctx, "env", slices.Concat(h.Env, []string{h.binary(), "host"}, args, h.launcher().PathFlags())...)
+	return h.Exec(ctx, "env", h.tomboloArgs(args)...)
+}
+
+// TomboloCommand returns the command that Tombolo would run.
+func (h *Host) TomboloCommand(ctx context.Context, args ...string) *exec.Cmd {
+	return h.Command(ctx, "env", h.tomboloArgs(args)...)
+}
+
+func (h *Host) tomboloArgs(args []string) []string {
+	return slices.Concat(h.Env, []string{h.binary(), "host"}, args, h.launcher().PathFlags())
 }
 
 var joinedAs = regexp.MustCompile(`Joined as ` + Name + `-(\d+)\.`)

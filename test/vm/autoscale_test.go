@@ -61,6 +61,7 @@ func TestAutoscaledMachine(t *testing.T) {
 	e.requireCleanUserDataRun(dir)
 
 	e.requireNodeOutlivesReboot(pod)
+	e.runOnMachine("test ! -e /etc/tombolo/pool-token")
 	e.requireProtectionPreventsLeave()
 	e.requireLeaveAtPowerOff(qemu, dir)
 
@@ -88,8 +89,8 @@ func (e *edge) requireNodeOutlivesReboot(pod *v1.Pod) {
 		e.Fatalf("the Node has the UID %s after the reboot, want %s as before", now, node)
 	}
 	e.awaitOutput("systemctl is-active tombolo-pool || true", "active")
-	if found := e.runOnMachine("ls /run/first-boot /var/hooks/done /etc/tombolo/pool-token 2> /dev/null || true"); found != "" {
-		e.Fatalf("the machine has %q, want a reboot without the preStop hook, and no stored token", found)
+	if found := e.runOnMachine("ls /run/first-boot /var/hooks/done 2> /dev/null || true"); found != "" {
+		e.Fatalf("the machine has %q, want a reboot without the preStop hook", found)
 	}
 }
 

@@ -13,7 +13,6 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	v1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
@@ -55,17 +54,12 @@ func TestPoolService(t *testing.T) {
 		t.Errorf("the former node left %q on the machine, want nothing", left)
 	}
 	e.Log(e.runOnMachine(join))
-	node = e.awaitNewPoolNode(node)
-
-	e.Log("A reboot drains the node, and the host joins again")
-	pod = e.run("drained", untilTerminated, withSlowHook)
-	e.runOnMachine("systemctl reboot")
 	e.awaitNewPoolNode(node)
-	e.machine.drop() // the old connection may not have been closed
-	e.awaitOutput("cat /var/hooks/done", "drained")
-	if _, err := e.cluster.Client().CoreV1().Pods(pod.Namespace).Get(t.Context(), pod.Name, metav1.GetOptions{}); !apierrors.IsNotFound(err) {
-		t.Errorf("getting the drained pod returned the error %v, want NotFound", err)
-	}
+
+	e.requireNodeOutlivesReboot(e.run("rebooted", untilTerminated, func(p *v1.Pod) {
+		withSlowHook(p)
+		p.Spec.RestartPolicy = v1.RestartPolicyAlways
+	}))
 	e.run("after-reboot", untilTerminated, func(*v1.Pod) {})
 }
 

@@ -19,8 +19,8 @@
 //
 // --leave-on-shutdown adds these:
 //
-//   - /etc/systemd/system/tombolo-pool.service runs "tombolo host leave" when it stops, before tombolo-host and containerd do, and "tombolo
-//     host join" when it starts. Restarting tombolo-host does not affect it.
+//   - /etc/systemd/system/tombolo-pool.service runs "tombolo host leave" at a power-off, before tombolo-host and containerd stop, and
+//     "tombolo host join" at the next boot. Both commands get systemd.PoolUnitVariable. A reboot, or stopping a unit, keeps the Node.
 //   - /etc/systemd/system/cri-containerd-.scope.d/tombolo-pool.conf keeps systemd from stopping the containers before the drain has ended.
 //   - /etc/tombolo/pool-token is the token for the join at the next boot. An autoscaler's machine has none, because the drop-in
 //     joinscript.AutoscaledDropInPath from its user data replaces both commands of the unit.

@@ -58,7 +58,7 @@ type Service struct {
 	RootDir, Certificate string
 	// Environment holds the variables that configure the tombolo commands in the units.
 	Environment map[string]string
-	// Invitation is TOKEN@HOST:PORT. If it is set, the host leaves its pool at shutdown and joins with this token at boot.
+	// Invitation is TOKEN@HOST:PORT. If it is set, the host leaves its pool at a power-off, and then joins with this token.
 	Invitation string
 	// OwnContainerd makes the units depend on ContainerdUnit instead of SystemContainerdUnit.
 	OwnContainerd bool

@@ -40,6 +40,10 @@ type Response struct {
 
 	Left bool     `json:"left,omitempty"`
 	Pods []string `json:"pods,omitempty"`
+	// Ending is the join.Ending of the host's claim.
+	Ending string `json:"ending,omitempty"`
+	// Losses describes the pods and the data that a leave would destroy.
+	Losses []string `json:"losses,omitempty"`
 
 	// Machine is the name of the machine for which the autoscaler issued an inspected token. UsedUp is true if it has no uses left.
 	Machine string `json:"machine,omitempty"`

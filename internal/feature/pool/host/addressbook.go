@@ -21,7 +21,7 @@ const (
 	maxNodePorts = 64
 )
 
-// addressBook holds the addresses of the host's pool. It outlives a slot claim, because a host that leaves at shutdown joins again at
+// addressBook holds the addresses of the host's pool. It outlives a slot claim, because a host that leaves at a power-off joins again at
 // the address in its unit. An outdated entry does no harm: every connection verifies the pool's CA.
 type addressBook struct {
 	Version int `json:"version"`

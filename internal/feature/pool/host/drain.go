@@ -47,30 +47,42 @@ func leaveMode(elapsed, timeout time.Duration) join.LeaveMode {
 	return join.LeaveEvict
 }
 
-// Run returns nil once the host no longer holds its slot. It retries a pool that is unreachable until Timeout.
-func (d Drain) Run(ctx context.Context) error {
+// endingOf returns why the claim has ended, given the last response and whether an earlier step has succeeded. A pool of release 0.11
+// reports no reason, but takes steps only while the claim exists.
+func endingOf(last join.LeaveStatus, stepped bool) join.Ending {
+	if last.Ending == "" && stepped {
+		return join.EndingLeft
+	}
+	return last.Ending
+}
+
+// Run succeeds once the host no longer holds its slot. It retries a pool that is unreachable until Timeout.
+func (d Drain) Run(ctx context.Context) (join.Ending, error) {
 	start, reached, lastLine := d.Clock.Now(), false, ""
 	for {
 		mode := leaveMode(d.Clock.Since(start), d.Timeout)
 		status, err := d.Leave(ctx, mode)
+		if err == nil && status.Left {
+			return endingOf(status, reached), nil
+		}
 		reached = reached || err == nil
 		overdue := d.Clock.Since(start) - d.Timeout
 		switch {
-		case err == nil && status.Left, errors.Is(err, join.ErrRevoked):
-			return nil
+		case errors.Is(err, join.ErrRevoked):
+			return join.EndingRemoved, nil
 		case ctx.Err() != nil:
-			return ctx.Err()
+			return "", ctx.Err()
 		case errors.Is(err, join.ErrRefused), !reached && overdue >= 0, err != nil && overdue >= freeTimeout:
-			return err
+			return "", err
 		case overdue >= freeTimeout && mode == join.LeaveRelease:
-			return fmt.Errorf("the pool has not freed the slot within %s; see the log of the slot's pod", freeTimeout)
+			return "", fmt.Errorf("the pool has not freed the slot within %s; see the log of the slot's pod", freeTimeout)
 		}
 		if line := describe(mode, status, err); line != lastLine {
 			lastLine = line
 			fmt.Fprintln(d.Progress, line)
 		}
 		if !backoff.Sleep(ctx, d.Clock, pollPeriod) {
-			return ctx.Err()
+			return "", ctx.Err()
 		}
 	}
 }

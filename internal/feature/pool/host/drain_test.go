@@ -37,6 +37,30 @@ func TestLeaveMode(t *testing.T) {
 	}
 }
 
+func TestDrainReportsWhoHasEndedTheClaim(t *testing.T) {
+	for name, tc := range map[string]struct {
+		responses []join.LeaveStatus
+		want      join.Ending
+	}{
+		"the first response was lost":  {[]join.LeaveStatus{{Left: true, Ending: join.EndingLeft}}, join.EndingLeft},
+		"revoked during the drain":     {[]join.LeaveStatus{{}, {Left: true, Ending: join.EndingRemoved}}, join.EndingRemoved},
+		"release 0.11, after a drain":  {[]join.LeaveStatus{{}, {Left: true}}, join.EndingLeft},
+		"release 0.11, revoked before": {[]join.LeaveStatus{{Left: true}}, ""},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			leave := func(context.Context, join.LeaveMode) (join.LeaveStatus, error) {
+				next := tc.responses[0]
+				tc.responses = tc.responses[1:]
+				return next, nil
+			}
+			got, err := Drain{Leave: leave, Timeout: time.Minute, Clock: clock.RealClock{}, Progress: &strings.Builder{}}.Run(t.Context())
+			if got != tc.want || err != nil {
+				t.Errorf("%s: got %q, %v, want %q", name, got, err, tc.want)
+			}
+		})
+	}
+}
+
 func TestDrain(t *testing.T) {
 	waiting := join.LeaveStatus{Pods: []string{"shop/web", "shop/db"}}
 	const evicting, deleting = "Evicting pods: shop/web, shop/db\n", "Deleting pods, regardless of PodDisruptionBudgets: shop/web, shop/db\n"
@@ -67,7 +91,7 @@ func TestDrain(t *testing.T) {
 					calls++
 					return tc.respond(calls, mode)
 				}
-				err := Drain{Leave: leave, Timeout: 20 * time.Second, Clock: clock.RealClock{}, Progress: progress}.Run(t.Context())
+				_, err := Drain{Leave: leave, Timeout: 20 * time.Second, Clock: clock.RealClock{}, Progress: progress}.Run(t.Context())
 				if (err == nil) != (tc.failure == "") || err != nil && !strings.Contains(err.Error(), tc.failure) {
 					t.Errorf("error %v, want %q", err, tc.failure)
 				}

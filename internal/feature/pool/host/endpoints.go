@@ -195,8 +195,8 @@ func firstResponse[T any](ctx context.Context, addresses []string, call func(add
 	return none, first
 }
 
-// atIssuer sends a request to the token's address, and then to the addresses that the pool there has announced. A host that joins at
-// each boot thus finds a pool that has moved since its installation.
+// atIssuer sends a request to the token's address, and then to the addresses that the pool there has announced. A host that joins
+// again at boot thus finds a pool that has moved since its installation.
 func (j Joiner) atIssuer(ctx context.Context, request func(address string) (*join.Identity, error)) (*join.Identity, error) {
 	learned := slices.DeleteFunc(j.Member.addresses(j.Address), func(address string) bool { return address == j.Address })
 	return firstResponse(ctx, append([]string{j.Address}, learned...), request)

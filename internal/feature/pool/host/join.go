@@ -216,7 +216,10 @@ func (j Joiner) store(ctx context.Context, id *join.Identity) error {
 	if err := j.Member.storeOrigin(claim); err != nil {
 		return err
 	}
-	return j.Member.Files.Write(ctx, id)
+	if err := j.Member.Files.Write(ctx, id); err != nil {
+		return err
+	}
+	return j.Member.removePowerOff()
 }
 
 // printResult prints the host's identity, followed by more.

@@ -23,6 +23,8 @@ type LeaveOptions struct {
 	Proxy func(address, joinedThrough string) (*url.URL, error)
 	// Timeout is how long pods get to terminate.
 	Timeout time.Duration
+	// PowerOff lets the host join again at its next boot, provided that this leave is what frees its slot.
+	PowerOff bool
 	// Force continues if the drain fails, and passes its error to Warn.
 	Force bool
 	Warn  func(error)
@@ -33,6 +35,11 @@ type LeaveOptions struct {
 // Leave drains the node, frees its slot, and removes its pods and the host's certificate. It can be repeated after an interruption.
 // On a copy of the machine that joined, Leave does not contact the pool.
 func (m Membership) Leave(ctx context.Context, o LeaveOptions) error {
+	if !o.PowerOff {
+		if err := m.removePowerOff(); err != nil {
+			return err
+		}
+	}
 	cert, err := m.Files.Leaf()
 	switch {
 	case m.Exists():
@@ -65,9 +72,48 @@ func (m Membership) Leave(ctx context.Context, o LeaveOptions) error {
 
 // drain returns nil once the host no longer holds its slot.
 func (m Membership) drain(ctx context.Context, o LeaveOptions) error {
+	leave, address, err := m.leaveCall(o)
+	if err != nil {
+		return err
+	}
+	if o.PowerOff { // the power may fail at any moment after the pool has freed the slot
+		if err := m.recordPowerOff(); err != nil {
+			o.Warn(fmt.Errorf("the host will not join again at boot: %w", err))
+		}
+	}
+	// The drain checks its timeouts only between steps, and one step tries the addresses of many nodes.
+	ctx, cancel := context.WithTimeout(ctx, o.Timeout+2*freeTimeout)
+	defer cancel()
+	ending, err := Drain{Leave: leave, Timeout: o.Timeout, Clock: m.Files.Clock, Progress: o.Out}.Run(ctx)
+	if err != nil {
+		return fmt.Errorf("leaving the pool at %s: %w", address, err)
+	}
+	if ending != join.EndingLeft {
+		return m.removePowerOff()
+	}
+	return nil
+}
+
+// CheckLeave returns the pool's response to join.LeaveCheck, and changes nothing. It uses only the Address and the Proxy of o.
+func (m Membership) CheckLeave(ctx context.Context, o LeaveOptions) (join.LeaveStatus, error) {
+	leave, address, err := m.leaveCall(o)
+	if err != nil {
+		return join.LeaveStatus{}, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*freeTimeout)
+	defer cancel()
+	status, err := leave(ctx, join.LeaveCheck)
+	if err != nil {
+		return status, fmt.Errorf("checking with the pool at %s: %w", address, err)
+	}
+	return status, nil
+}
+
+// leaveCall returns a function that sends one leave request, and the address that it tries first.
+func (m Membership) leaveCall(o LeaveOptions) (func(context.Context, join.LeaveMode) (join.LeaveStatus, error), string, error) {
 	record, err := m.Read()
 	if o.Address == "" && err != nil {
-		return fmt.Errorf("the pool's address is unknown (%w): set --connect", err)
+		return nil, "", fmt.Errorf("the pool's address is unknown (%w): set --connect", err)
 	}
 	addresses := []string{o.Address}
 	if o.Address == "" {
@@ -77,23 +123,17 @@ func (m Membership) drain(ctx context.Context, o LeaveOptions) error {
 	for _, address := range addresses {
 		proxies[address], err = o.Proxy(address, record.Proxy)
 		if err != nil {
-			return err
+			return nil, "", err
 		}
 	}
 	certificates, err := joinedCertificates(m.Files)
 	if err != nil {
-		return err
+		return nil, "", err
 	}
 	leave := func(ctx context.Context, mode join.LeaveMode) (join.LeaveStatus, error) {
 		return firstResponse(ctx, addresses, func(address string) (join.LeaveStatus, error) {
 			return certificates.Leave(ctx, address, proxies[address], mode)
 		})
 	}
-	// The drain checks its timeouts only between steps, and one step tries the addresses of many nodes.
-	ctx, cancel := context.WithTimeout(ctx, o.Timeout+2*freeTimeout)
-	defer cancel()
-	if err := (Drain{Leave: leave, Timeout: o.Timeout, Clock: m.Files.Clock, Progress: o.Out}).Run(ctx); err != nil {
-		return fmt.Errorf("leaving the pool at %s: %w", addresses[0], err)
-	}
-	return nil
+	return leave, addresses[0], nil
 }

@@ -25,7 +25,7 @@ type MoverOptions struct {
 	Files join.Files
 	// Move requests a certificate of the pool's next CA.
 	Move func(context.Context, join.Request) (*join.Identity, error)
-	// BootInvitation returns the TOKEN@ADDRESS with which the machine joins at each boot, or "".
+	// BootInvitation returns the TOKEN@ADDRESS with which the machine joins again after a power-off, or "".
 	BootInvitation func() (string, error)
 	Logger         *slog.Logger
 }

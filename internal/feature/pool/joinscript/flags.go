@@ -20,7 +20,7 @@ import (
 const (
 	// JoinAtBootFlag is the installer's flag that prepares a disk image.
 	JoinAtBootFlag = "join-at-boot"
-	// LeaveOnShutdownFlag is the installer's flag with which a host needs its token at each boot.
+	// LeaveOnShutdownFlag is the installer's flag with which a host needs its token again after each power-off.
 	LeaveOnShutdownFlag = "leave-on-shutdown"
 )
 

@@ -7,28 +7,30 @@ import (
 	"fmt"
 	"path"
 	"slices"
+
+	"github.com/tombolo-dev/tombolo/deploy/systemd"
 )
 
 // AutoscaledDropInPath is a drop-in of the unit that --leave-on-shutdown installs. Only an autoscaler's machine has it.
 const AutoscaledDropInPath = "/etc/systemd/system/tombolo-pool.service.d/autoscaled.conf"
 
-// writeDropIn is a format with the drop-in's directory and path.
+// writeDropIn is a format with the drop-in's directory and path, and its ExecStop setting.
 const writeDropIn = `mkdir -p %s
 cat >%s <<'END'
-# Installed by the user data of tombolo autoscale. The machine's token is spent, so it leaves only at a power-off, and never joins again.
+# Installed by the user data of tombolo autoscale. The machine's token is spent, so it never joins again.
 # A stopped host process cannot terminate pods. tombolo-self-shutdown stops it before it powers the machine off.
 [Service]
 ExecStart=
 ExecStart=true
 ExecStop=
-ExecStop=-/bin/sh -c 'PATH=$$PATH:/opt/bin; \
-  case $$(systemctl list-jobs --full --no-legend) in *" poweroff.target "* | *" halt.target "*) ;; *) exit 0 ;; esac; \
-  systemctl is-active --quiet tombolo-host.service || exit 0; \
-  tombolo host leave --unless-protected --timeout ${LEAVE_TIMEOUT}'
+%s
 END`
 
+const leaveUnlessProtected = `PATH=$$PATH:/opt/bin; systemctl is-active --quiet tombolo-host.service || exit 0; \
+  tombolo host leave --unless-protected --timeout ${LEAVE_TIMEOUT}`
+
 // leaveAtPowerOff returns the installer's flags and the shell commands with which an autoscaler's machine leaves its pool when it powers
-// off, and keeps its Node over a reboot. --leave-on-shutdown=false among the user's flags turns that off.
+// off, unless it is protected. --leave-on-shutdown=false among the user's flags turns that off.
 func leaveAtPowerOff(own []string) (flags, commands []string) {
 	parsed := InstallFlags()
 	_ = parsed.Parse(own) // CheckFlags has reported the error
@@ -39,5 +41,6 @@ func leaveAtPowerOff(own []string) (flags, commands []string) {
 	case choice.Value.String() != "true":
 		return own, nil
 	}
-	return flags, []string{fmt.Sprintf(writeDropIn, path.Dir(AutoscaledDropInPath), AutoscaledDropInPath)}
+	stop := systemd.StopAtPowerOff(leaveUnlessProtected)
+	return flags, []string{fmt.Sprintf(writeDropIn, path.Dir(AutoscaledDropInPath), AutoscaledDropInPath, stop)}
 }

@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -48,21 +49,20 @@ type leaves struct {
 // leave takes one step of a drain, and frees the slot when no pod remains. The host repeats the request, so a restart of this
 // pod loses nothing.
 func (l *leaves) leave(ctx context.Context, presented *x509.Certificate, mode join.LeaveMode) (response joinproto.Response, _ error) {
-	if mode != join.LeaveEvict && mode != join.LeaveDelete && mode != join.LeaveRelease {
+	if !slices.Contains([]join.LeaveMode{join.LeaveEvict, join.LeaveDelete, join.LeaveRelease, join.LeaveCheck}, mode) {
 		return response, fmt.Errorf("%w: unknown way to leave: upgrade the pool", store.ErrBadRequest)
 	}
 	claimID, err := l.authorizer.check(presented)
-	if errors.Is(err, errNoSlot) {
+	switch {
+	case errors.Is(err, errNoSlot) && mode != join.LeaveCheck:
 		response.Left = true
 		return response, l.recordWithoutSlot(ctx, presented)
-	}
-	if errdefs.IsPermissionDenied(err) {
-		_, claimID = pki.PoolOf(presented)
-		current := l.slot.claim()
-		response.Left = current == nil || current.ID != claimID
-		return response, nil
-	}
-	if err != nil {
+	case errdefs.IsPermissionDenied(err):
+		return l.describeEnd(presented), nil
+	case err != nil:
+		return response, err
+	case mode == join.LeaveCheck:
+		response.Losses, err = l.losses(ctx)
 		return response, err
 	}
 	l.sinceLeave.Store(0)
@@ -74,6 +74,18 @@ func (l *leaves) leave(ctx context.Context, presented *x509.Certificate, mode jo
 		}
 	}
 	return response, l.slot.free(ctx, claimID, store.ReasonLeft)
+}
+
+// describeEnd returns the response for a certificate whose claim is on record as ended.
+func (l *leaves) describeEnd(presented *x509.Certificate) joinproto.Response {
+	_, claimID := pki.PoolOf(presented)
+	index, _ := store.IndexOf(l.o.Pool, presented.Subject.CommonName) // the authorizer has checked the name
+	ending := join.EndingRemoved
+	if l.view.freedClaims().Slots[index].Reason(claimID, pki.IssuedAt(presented)) == store.ReasonLeft {
+		ending = join.EndingLeft
+	}
+	current := l.slot.claim()
+	return joinproto.Response{Left: current == nil || current.ID != claimID, Ending: string(ending)}
 }
 
 // step takes one step of the drain, in which the DaemonSet pods follow all others.
