@@ -55,6 +55,10 @@ func TestStoredUnitsUseExistingCommandsAndFlags(t *testing.T) {
 			requireFlags(command[1], regexp.MustCompile(`--[a-z-]+`).FindAllString(command[2], -1)...)
 		}
 		for _, variable := range variables {
+			if "TOMBOLO_"+variable[1] == consentVariable { // it has no flag
+				f.Equal("who has allowed upgrades", strings.Contains(string(f.Read("etc/tombolo/joined.env")), `SET_BY="`+setByOwner), true)
+				continue
+			}
 			requireFlags("host", "--"+strings.ReplaceAll(strings.ToLower(variable[1]), "_", "-"))
 		}
 	})

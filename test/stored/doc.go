@@ -18,13 +18,17 @@
 //	                 pod network; since 0.3 a site address; since 0.6 an NFS mount; since 0.7 a shutdown record
 //	plugins   0.2    a plugin record of each kind, and /var/lib/kubelet
 //	pool      0.2    the Secret, the Leases, the Nodes, the hosts' identities and the installed files; since 0.3 the autoscaler's state and a
-//	                 machine's user data; since 0.7 a postponed upgrade; since 0.8 parked slots; since 0.10 a CA rotation
+//	                 machine's user data; since 0.7 a postponed upgrade; since 0.8 parked slots; since 0.10 a CA rotation;
+//	                 since 0.11 a machine's protection
+//	site      0.11   replacing tokens, an unfinished replacement, an edge pool's join flags, and the pending join of an image and of user data
+//	watch     0.11   the shared watch's Secret
+//	exithook  0.11   the CRI container of a preStop hook that runs after an exit
 //	upgrade   0.3    the upgrade locks; since 0.4 the records of a probation and of a failure
 //	images    0.7    a pull's lease and a substitute image; since 0.8 the test sandbox; since 0.10 a download and a pod that waits for it
 //
 // The paths start with /tmp/tombolo-capture-VERSION, which is the testbed's directory. The capture replaces nothing, and omits files above
-// 64 KiB and a Node's status. Scripts stand in for systemd, mount.nfs and a cloud. The self-shutdown count has no snapshot, because its
-// test runs the timer in the captured user data.
+// 64 KiB and a Node's status. Scripts stand in for systemd, mount.nfs and a cloud. The files of the self-shutdown timer have no snapshot,
+// because their tests run the timer in the captured user data. Nor have the mount points of a CSI block volume, which are the kubelet's.
 //
 // # Adding a release
 //
@@ -35,8 +39,10 @@
 //
 // # Other fixtures
 //
-// Some packages have a directory testdata/release-VERSION of their own, which their tests TestRelease0… read. The release's code has
-// written these files outside the testbed. They cover fields that no scenario sets, and are the only fixtures of the registry mirror's
-// entries, link/endpoints.json, site-addresses before 0.10, the annotations of a drain and of an uninstall, and the variable
-// TOMBOLO_UPGRADE_STEP.
+// Some packages have a directory testdata/release-VERSION of their own, which their tests TestRelease0… and TestStored… read. The release's
+// code has written these files outside the testbed. They cover fields that no scenario sets, and are the only fixtures of:
+//
+//   - the registry mirror's entries, link/endpoints.json, site-addresses before 0.10, the DNS cache, and the interfaces that keep accept_ra
+//   - the annotations of a drain, of a leave, of an uninstall, of an autoscaler's offer, and of an unready, overdue or kept slot
+//   - the surplus taint, an interrupted upload, the variable TOMBOLO_UPGRADE_STEP, and the certificate of another signer
 package stored

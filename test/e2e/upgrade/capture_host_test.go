@@ -162,6 +162,18 @@ func restartOffline(c *capture, f *framework.Fixture, app *v1.Pod) {
 	c.awaitFile(f.Host, f.RootDir(), "offline/journal", string(app.UID))
 }
 
+// captureExitHook lets a container exit, whose preStop hook then keeps running in a container of its own.
+func captureExitHook(c *capture) {
+	node := c.env.NewNamedNode("exithook")
+	node.Start(c.T)
+	f := framework.NewFixture(c.T, node)
+	f.PutMark("job-hold")
+	f.CreatePod(framework.ExitHookPod(f, "job", framework.WithPreStopOnExit, framework.WithGracePeriod(3600)))
+	f.AwaitMarkLines("job-hook", 1)
+	c.addCRI(node)
+	c.must(os.Remove(f.MarkPath("job-hold")))
+}
+
 // capturePlugins gives one pod each a CSI volume, a DRA claim and a device.
 func capturePlugins(c *capture) {
 	node := c.env.NewNamedNode("plugins")

@@ -63,7 +63,7 @@ func capturePool(c *capture) {
 
 	c.must(pool.JoinAll(c.Context(), hosts[:1], token))
 	c.must(revoked.Process.Kill())
-	c.addTree("revoked/link", filepath.Join(revoked.Dir(), "tombolo", "link"))
+	c.addTree("revoked/link", linkDir(revoked))
 	_, err = pool.Token(c.Context(), "revoke", revoked.Node())
 	c.must(err)
 	poll.Until(c.T, framework.Timeout, "a pool without claims", func() bool {
@@ -86,6 +86,9 @@ func capturePool(c *capture) {
 	c.addTree("installed/link", c.hostPath(installed.Host, "/var/lib/tombolo/link"))
 }
 
+// linkDir returns the directory with the identity of a host that is not installed.
+func linkDir(host *fleet.Host) string { return filepath.Join(host.Dir(), "tombolo", "link") }
+
 func startCapturedPool(c *capture) *fleet.Pool {
 	options := fleet.Options{Binary: c.env.Binary, Size: 2, ReleaseAfter: time.Hour, NormalPriority: true}
 	options.EditChart = func(r *chart.Release) {
@@ -98,6 +101,9 @@ func startCapturedPool(c *capture) *fleet.Pool {
 		}
 		if c.Since("0.8") {
 			r.Set = append(r.Set, "pools[0].autoscale.spareSlots=1")
+		}
+		if c.Since("0.11") {
+			r.Set = append(r.Set, "profile=minimal")
 		}
 	}
 	pool, err := fleet.Start(c.Context(), c.env.Cluster, options)
@@ -159,6 +165,11 @@ func addMachine(c *capture, pool *fleet.Pool, machine *fleet.Host) {
 	if c.Since("0.8") {
 		c.awaitObjects("pool-parked", "leases", poolNamespace)
 	}
+	if c.Since("0.11") {
+		c.awaitObjects("protectedBecause", "leases", poolNamespace)
+		c.awaitFile(machine.Host, linkDir(machine), "protection.json")
+		c.addTree("machine/link", linkDir(machine))
+	}
 	if c.Since("0.9") {
 		c.must(machine.Process.Kill())
 		c.awaitObjects("pool-protection", "leases", poolNamespace)
@@ -203,5 +214,5 @@ func rotateCA(c *capture) {
 	if out, err := rotate.CombinedOutput(); err != nil {
 		c.Fatalf("rotate-ca: %v\n%s", err, out)
 	}
-	c.awaitObjects("pool-move", "leases", poolNamespace)
+	c.awaitObjects(`\\"moved\\":true`, "leases", poolNamespace)
 }

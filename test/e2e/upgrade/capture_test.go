@@ -30,10 +30,13 @@ type scenario struct {
 
 var scenarios = []scenario{
 	{"pool", "0.2", capturePool},
+	{"site", "0.11", captureSite},
 	{"pods", "0.1", capturePods},
 	{"upgrade", "0.3", captureUpgrade},
 	{"plugins", "0.2", capturePlugins},
 	{"images", "0.7", captureImages},
+	{"exithook", "0.11", captureExitHook},
+	{"watch", "0.11", captureSharedWatch},
 	{"join", "0.1", captureJoin},
 	{"config", "0.1", captureConfig},
 }
@@ -69,7 +72,7 @@ func captureRelease(t *testing.T, version string) {
 	}
 	tree := t.TempDir()
 	framework.Must(t, released.Extract(t.Context(), repo.Path(), release.Commit, tree))
-	env := startReleasedEnvironment(t, release)
+	env := startReleasedEnvironment(t, release, "")
 	for _, s := range scenarios {
 		file := stored.Path(version, s.name)
 		if _, err := os.Stat(file); err == nil || !release.Since(s.since) {
@@ -86,13 +89,13 @@ func captureRelease(t *testing.T, version string) {
 
 // startReleasedEnvironment starts a cluster in a fixed directory, which also has the binary. The stored paths are therefore the same on
 // every machine. They could not be replaced afterwards, because checksums cover them.
-func startReleasedEnvironment(t *testing.T, release released.Release) *framework.Environment {
+func startReleasedEnvironment(t *testing.T, release released.Release, suffix string) *framework.Environment {
 	cache, err := testbed.CacheDir()
 	framework.Must(t, err)
 	built, err := released.Build(t.Context(), repo.Path(), release.Commit, cache)
 	framework.Must(t, err)
 
-	dir := "/tmp/tombolo-capture-" + release.Version
+	dir := "/tmp/tombolo-capture-" + release.Version + suffix
 	cluster := testbed.StartT(t, testbed.Options{StateDir: dir})
 	env := &framework.Environment{Cluster: cluster, Binary: filepath.Join(dir, "tombolo")}
 	framework.Must(t, exec.CommandContext(t.Context(), "install", built, env.Binary).Run())
