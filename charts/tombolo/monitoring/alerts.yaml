@@ -284,9 +284,13 @@ groups:
         annotations:
           summary: Most hosts of an autoscaled pool have failed, so scaling is paused.
           description: Pool {{ $labels.pool }} deletes no machine for up to 6 hours ({{ $labels.cause }}). Check its endpoint and its pods, and that autoscale.max leaves room for one machine to test them.
+      # While no leader has completed a step, the last report counts, so that the restarts of a crash loop do not reset the alert.
       - alert: TomboloAutoscalerMachineStranded
         expr: |
-          max by (pool, machine, cause) (tombolo_autoscaler_stranded_machine) > 0
+          max by (pool, machine, cause) (
+            tombolo_autoscaler_stranded_machine
+            or last_over_time(tombolo_autoscaler_stranded_machine[15m]) unless on (pool) tombolo_autoscaler_last_success_timestamp_seconds > 0
+          ) > 0
         for: 30m
         labels: {severity: warning}
         annotations:

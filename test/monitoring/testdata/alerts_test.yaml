@@ -642,6 +642,18 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertstate="firing", alertname="TomboloAutoscalerMachineStranded", severity="warning", pool="spot", machine="m-1", cause="not_ready"}', value: 1}
 
+  - name: an autoscaler that crashes in a loop still names a stranded machine, and one that runs withdraws it at once
+    interval: 1m
+    input_series:
+      - {series: 'tombolo_autoscaler_stranded_machine{job="tombolo", instance="a", pool="loop", machine="m-1", cause="unproven"}', values: 1 stale _x6 1 stale _x6 1 stale _x6 1 stale _x6 1}
+      - {series: 'tombolo_autoscaler_stranded_machine{job="tombolo", instance="b", pool="spot", machine="m-2", cause="unproven"}', values: 1x28 stale}
+      - {series: 'tombolo_autoscaler_last_success_timestamp_seconds{job="tombolo", instance="b", pool="spot"}', values: 1+60x40}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 30m
+        exp_samples:
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloAutoscalerMachineStranded", severity="warning", pool="loop", machine="m-1", cause="unproven"}', value: 1}
+
   - name: only a deletion that lasts an hour raises an alert
     interval: 1m
     input_series:
