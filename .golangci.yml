@@ -158,7 +158,7 @@ linters:
               desc: the mirror works without the cluster network; their tunnel is in internal/protocol
         autoscale:
           list-mode: lax
-          files: ["**/internal/feature/autoscale/*.go", "**/internal/feature/autoscale/{decide,nodetemplate,state,uninstall}/*.go", "!$test"]
+          files: ["**/internal/feature/autoscale/*.go", "**/internal/feature/autoscale/{decide,gate,nodetemplate,state,uninstall}/*.go", "!$test"]
           deny:
             - pkg: github.com/tombolo-dev/tombolo/internal/feature
               desc: the autoscaler knows only the pool, whose Store it uses as tombolo token does
@@ -171,7 +171,7 @@ linters:
             - github.com/tombolo-dev/tombolo/internal/feature/protection$
         autoscale-decision:
           list-mode: lax
-          files: ["**/internal/feature/autoscale/{decide,fit,nodetemplate,state}/*.go", "!$test"]
+          files: ["**/internal/feature/autoscale/{decide,fit,gate,nodetemplate,state}/*.go", "!$test"]
           deny:
             - pkg: k8s.io/client-go/kubernetes
               desc: the decision is pure; package autoscale observes and executes

@@ -141,6 +141,9 @@ spec:
             {{- if .autoscale.deleteLocalVolumes }}
             - --delete-local-volumes
             {{- end }}
+            {{- if .releaseAfter }}
+            - --override-tolerations
+            {{- end }}
             {{- if hasKey .autoscale "priorityCutoff" }}
             - --priority-cutoff={{ int .autoscale.priorityCutoff }}
             {{- end }}

@@ -18,8 +18,9 @@ import (
 
 // absentMachineRig returns a pool whose machine runs a pod that is never evicted, and has lost its link. A manual host prevents a pause.
 func absentMachineRig(t *testing.T) *rig {
-	r := newRig(t).started()
-	r.addPod()
+	r := newRig(t)
+	r.OverrideTolerations = true
+	r.started().addPod()
 	r.stepAfter(0)
 	r.join(0, r.tokenID(r.machines()[0]))
 	r.join(1, "manual")
@@ -74,7 +75,7 @@ func TestAbsentMachineIsDeletedBeforeItsSlotIsFreed(t *testing.T) {
 	r := absentMachineRig(t)
 	r.expectAfterSteps("before releaseAfter", time.Minute, true, false)
 	if got := r.firstSlot().Protection; got != poolstore.Protected {
-		t.Errorf("the slot has the protection %q, with which a pod of release 0.10 would free it", got)
+		t.Errorf("the slot has the protection %q, so its pod may not leave it to the autoscaler", got)
 	}
 
 	failure := filepath.Join(r.dir, "fail-delete")

@@ -53,12 +53,12 @@ func (r *rig) stepOnly(d time.Duration) {
 	}
 }
 
-// storeDeleting records n existing machines whose deletion has begun.
+// storeDeleting records n existing machines that have not joined, and whose deletion has begun.
 func (r *rig) storeDeleting(n int) {
 	records := map[string]state.Machine{}
 	for i := range n {
 		name := r.machineName(fmt.Sprint("old", i))
-		records[name] = state.Machine{Phase: state.Deleting, Listed: true}
+		records[name] = state.Machine{Phase: state.Deleting, Listed: true, Verified: r.clock.Now()}
 		r.touch("machines/" + name)
 	}
 	_, object, err := r.readState(r.t.Context())

@@ -16,6 +16,7 @@
 // The watches list in pages and keep about 2.5 kB per pod, so 30,000 pods and 1,000 Nodes fit into the memory request of 256 MiB.
 //
 //	decide        the pure decision
+//	gate          the proofs that it needs to delete a machine or to free its slot
 //	fit           its simulation of the scheduler
 //	nodetemplate  the Node that a new machine is expected to have
 //	state         what the ConfigMap stores, and the phases of a machine

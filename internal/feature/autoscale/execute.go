@@ -8,10 +8,10 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/selfshutdown"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/discovery"
@@ -26,19 +26,8 @@ func (s *scaler) execute(ctx context.Context, o decide.Observation, p decide.Pla
 		s.create(ctx, o, name)
 	}
 	s.executeDrains(ctx, p)
-	// A deletion beyond the limit is not queued, because its decision would get stale. A later plan repeats it.
-	for _, name := range p.Remove {
-		if s.allowedCalls(verbDelete) > 0 {
-			s.warn(ctx, s.remove(ctx, name, o.Members[name]))
-		}
-	}
-	for _, name := range p.Fence {
-		if s.allowedCalls(verbDelete) > 0 {
-			s.deleteMachine(ctx, name)
-		}
-	}
-	for _, name := range p.Free {
-		s.warn(ctx, s.freeSlots(ctx, name, o.Members[name]))
+	for _, permit := range p.Permits {
+		s.warn(ctx, s.destroy(ctx, permit))
 	}
 	for _, slot := range p.Reuse {
 		s.warn(ctx, s.allowReuse(ctx, slot))
@@ -85,41 +74,26 @@ func (s *scaler) invite(ctx context.Context, o decide.Observation, name string) 
 	return invitation.LimitedUserData(selfshutdown.Commands(s.ShutdownAfter)...), nil
 }
 
-// remove revokes a machine's join token and frees its pool slots. Only after that has succeeded does it start the driver's delete.
-func (s *scaler) remove(ctx context.Context, name string, view decide.Member) error {
-	if err := s.freeSlots(ctx, name, view); err != nil {
-		return fmt.Errorf("freeing the slot of machine %s: %w", name, err)
+// destroy frees what a permit allows. Only after that has succeeded does it start the driver's delete. A deletion beyond the limit of the
+// calls is not queued, because its permit would get stale.
+func (s *scaler) destroy(ctx context.Context, permit gate.Permit) error {
+	name := permit.Deletes()
+	if name != "" && s.allowedCalls(verbDelete) <= 0 {
+		return nil
 	}
-	s.deleteMachine(ctx, name)
-	return nil
-}
-
-func (s *scaler) deleteMachine(ctx context.Context, name string) {
+	if err := s.store.free(ctx, permit); err != nil {
+		freed, _ := permit.Frees()
+		return fmt.Errorf("freeing the slot of machine %s: %w", freed, err)
+	}
+	if name == "" {
+		return nil
+	}
 	s.calls[name] = s.startCall(verbDelete, func() decide.Result {
-		if !s.recordCall(ctx, verbDelete, s.driver.Delete(ctx, name)) {
+		if !s.recordCall(ctx, verbDelete, s.driver.Delete(ctx, permit)) {
 			return decide.DeleteFailed
 		}
 		return decide.Deleted
 	})
-}
-
-func (s *scaler) freeSlots(ctx context.Context, name string, view decide.Member) error {
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
-	defer cancel()
-	if view.Token { // the join token is deleted first, so that the host cannot join again
-		if err := s.store.DeleteToken(ctx, s.tokenID(name)); err != nil && !errdefs.IsNotFound(err) {
-			return err
-		}
-	}
-	for _, c := range view.Claims {
-		reason := poolstore.ReasonLeft
-		if view.Absent {
-			reason = poolstore.ReasonAbsent
-		}
-		if err := s.store.Free(ctx, c.Slot, c.ID, reason); err != nil {
-			return err
-		}
-	}
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
@@ -29,7 +30,7 @@ type metrics struct {
 	total   int
 	counted time.Time
 	// named holds the machines that currently have a series in tombolo_autoscaler_stranded_machine.
-	named map[string]decide.StrandCause
+	named map[string]gate.Cause
 }
 
 // newMetrics registers the autoscaler's metrics. registerer may be nil.
@@ -93,7 +94,7 @@ func (m *metrics) setPause(current state.PauseCause) {
 
 // setStranded updates the gauge of the unused machines that cannot be deleted. It changes only the series that differ, because a scrape
 // during a reset would restart the alert's timer.
-func (m *metrics) setStranded(machines map[string]decide.StrandCause) {
+func (m *metrics) setStranded(machines map[string]gate.Cause) {
 	for name, cause := range m.named {
 		if machines[name] != cause {
 			m.stranded.DeleteLabelValues(name, string(cause))

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
@@ -34,7 +35,7 @@ func (s *scaler) tokenID(machine string) string {
 func (s *scaler) observe(ctx context.Context, stored state.State) (decide.Observation, error) {
 	list := s.lastList(ctx, s.lists)
 	o := decide.Observation{
-		State: stored, Results: s.results(list), Verification: s.verification,
+		State: stored, Results: s.results(list), Memory: s.memory,
 		ListedAt: list.began, Listed: list.machines, Stopped: list.stopped, Now: s.Clock.Now(),
 	}
 	for range s.allowedCalls(verbCreate) {
@@ -62,6 +63,7 @@ func (s *scaler) observe(ctx context.Context, stored state.State) (decide.Observ
 			if err != nil {
 				return o, err
 			}
+			view.Fresh = true
 			o.Members[name] = view
 		}
 	}
@@ -79,14 +81,15 @@ func (s *scaler) observePool(ctx context.Context, o *decide.Observation) (_ []po
 	if err != nil {
 		return nil, nil, err
 	}
-	o.Members, owners = map[string]decide.Member{}, map[string]string{}
+	o.Members, owners = map[string]gate.Member{}, map[string]string{}
 	for id := range freed {
-		o.Members[s.machineName(id)] = decide.Member{Freed: true}
+		o.Members[s.machineName(id)] = gate.Member{Freed: true}
 	}
 	winners := map[string][][]byte{}
 	for _, t := range tokens {
 		if name := s.machineName(t.ID); t.Machine() == name {
-			o.Members[name], winners[name] = decide.Member{Token: true, Used: len(t.Limit.Keys) > 0, Freed: freed[t.ID]}, t.Limit.Keys
+			o.Members[name] = gate.Member{Token: true, Used: len(t.Limit.Keys) > 0, Expires: t.Expires, Freed: freed[t.ID]}
+			winners[name] = t.Limit.Keys
 		}
 	}
 	for _, slot := range slots {
@@ -100,15 +103,15 @@ func (s *scaler) observePool(ctx context.Context, o *decide.Observation) (_ []po
 			o.OtherTag = strings.TrimSuffix(c.Machine, "-"+c.Token)
 		}
 		view := o.Members[name]
-		view.Claims = append(view.Claims, decide.Claim{
+		view.Claims = append(view.Claims, gate.Claim{
 			Slot: slot.Index, ID: c.ID, Absent: phase.Offline(), Protection: slot.Protection, Machine: slot.Machine,
 		})
 		view.Named = view.Named || c.Machine == name
 		// If two hosts raced for the join token, the machine's Node is that of the host whose key the token recorded. The first claim needs no
 		// matching key, because a restored claim may have a renewed one.
 		if len(view.Claims) == 1 || slices.ContainsFunc(winners[name], func(key []byte) bool { return slices.Equal(key, c.Key) }) {
-			view.Absent, view.Awaited, view.NodeName = phase.Offline(), slot.Awaited(), poolstore.NodeName(s.Pool, slot.Index)
-			view.WasConnected, view.Overdue = slot.Report().Witnessed, phase == poolstore.PhaseOverdue
+			view.NodeName, view.Slot = poolstore.NodeName(s.Pool, slot.Index), phase
+			view.Awaited, view.WasConnected = slot.Awaited(), slot.Report().Witnessed
 		}
 		o.Members[name], owners[poolstore.NodeName(s.Pool, slot.Index)] = view, name
 	}
@@ -133,12 +136,16 @@ func (s *scaler) observeCluster(o *decide.Observation, owners map[string]string)
 	o.Daemons = typedwatch.Cached[*v1.Pod](s.watches.daemonSets)
 	o.Cluster, o.Pending = s.watches.cluster()
 	nodes, pods := map[string]*v1.Node{}, map[string][]*v1.Pod{}
+	o.Unclaimed = map[string]*v1.Node{}
 	inPool := labels.SelectorFromValidatedSet(poolstore.NodeLabels(s.Pool, s.Secret))
 	for _, node := range o.Cluster.Nodes {
 		if !inPool.Matches(labels.Set(node.Labels)) {
 			continue
 		}
 		nodes[node.Name] = node
+		if owners[node.Name] == "" {
+			o.Unclaimed[node.Name] = node
+		}
 		if metav1.HasAnnotation(node.ObjectMeta, decide.AnnotationCordon) {
 			o.Cordoned = append(o.Cordoned, node.Name)
 		}

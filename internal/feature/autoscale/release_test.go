@@ -16,6 +16,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
+	"github.com/tombolo-dev/tombolo/test/stored"
 )
 
 // readRelease03 returns a file that the code of release 0.3 wrote. These files must never be regenerated.
@@ -41,7 +42,7 @@ func TestRelease03StateKeepsEveryField(t *testing.T) {
 	at := func(minute int) time.Time { return time.Date(2026, 12, 1, 0, minute, 0, 0, time.UTC) }
 	retry := func(failures, until int) state.Retry { return state.Retry{Failures: failures, Until: at(until)} }
 	want := state.State{Version: inventory.StateVersion, Create: retry(2, 12), Groups: map[string]state.Retry{"g": retry(3, 13)}, Machines: map[string]state.Machine{
-		"a": {Phase: state.Running, Created: at(1), Appears: at(2), Ready: at(3), Settled: true, Missing: at(4), Unclaimed: at(5), NotReady: at(6)},
+		"a": {Phase: state.Running, Created: at(1), Appears: at(2), Ready: at(3), Settled: true},
 		"b": {Phase: state.Draining, Created: at(7), Idle: at(8), Cordoned: at(9)},
 		"c": {Phase: state.Deleting, Created: at(10), Unlisted: true, Deleted: true, Delete: retry(1, 11)},
 	}}
@@ -83,19 +84,19 @@ func TestRelease05UninstallRequestKeepsEveryField(t *testing.T) {
 	}
 }
 
-// requireLosslessState returns the state in a file, and checks that rewriting it changes no field.
+// requireLosslessState returns the state in a file, and checks that rewriting it changes no field, except that it drops the evidence.
 func requireLosslessState(t *testing.T, file string) state.State {
 	t.Helper()
 	r := newRig(t)
-	stored, err := os.ReadFile(file)
+	text, err := os.ReadFile(file)
 	r.must(err)
-	r.setConfigMap(map[string]string{inventory.StateKey: string(stored)})
+	r.setConfigMap(map[string]string{inventory.StateKey: string(text)})
 	read, _, err := r.readState(t.Context())
 	r.must(err)
 	rewritten, err := json.Marshal(read)
 	r.must(err)
 	var want, got any
-	r.must(json.Unmarshal(stored, &want))
+	r.must(json.Unmarshal(stored.WithoutAutoscalerEvidence(t, text), &want))
 	r.must(json.Unmarshal(rewritten, &got))
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("state (-want +got):\n%s", diff)

@@ -25,6 +25,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/driver"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
@@ -61,13 +62,13 @@ type Options struct {
 type scaler struct {
 	Options
 	driver  driver.Driver
-	store   *poolstore.Store
+	store   guardedStore
 	watches *watches
 	events  *events
 	metrics *metrics
 	// clusterTag is the default tag of the pool's machines, which is derived from this cluster's identity.
-	clusterTag   string
-	verification decide.Verification
+	clusterTag string
+	memory     gate.Memory
 	// deployment is the UID of the autoscaler's Deployment. It is empty if there is none.
 	deployment types.UID
 	// calls holds each machine's create or delete until a stored state reflects its outcome.
@@ -169,9 +170,11 @@ func (s *scaler) start(ctx context.Context, running *sync.WaitGroup, stop contex
 	} else if !apierrors.IsNotFound(err) {
 		return fmt.Errorf("reading the autoscaler's Deployment: %w", apierr.Classify(err))
 	}
-	s.clusterTag, s.verification = driverPool(s.Pool, s.Secret, cluster.UID), decide.Verification{Since: s.Clock.Now()}
+	s.clusterTag = driverPool(s.Pool, s.Secret, cluster.UID)
+	s.memory = gate.Memory{Since: s.Clock.Now()}
 	s.driver = driver.Driver{Path: s.Driver, Pool: cmp.Or(s.DriverPool, s.clusterTag), Timeout: s.DriverTimeout}
-	s.store, s.events = poolstore.NewStore(s.Client, s.Secret, s.Clock), startEvents(ctx, s.Options)
+	s.store = guard(poolstore.NewStore(s.Client, s.Secret, s.Clock), s.tokenID)
+	s.events = startEvents(ctx, s.Options)
 	s.driver.DeleteOnShutdown = s.ShutdownAfter > 0
 	s.driver.Warn = s.events.driverWarning
 	s.lists, s.calls, s.callEnded = &lister{driver: s.driver}, map[string]*call{}, make(chan struct{}, 1)
@@ -211,14 +214,14 @@ func (s *scaler) step(ctx context.Context) (time.Duration, error) {
 		return decide.Period, err
 	}
 	p, responded := decide.ScalingOrUninstall(object, s.Policy, o)
-	s.verification, s.awaitsList = p.Verification, p.AwaitsList
+	s.memory, s.awaitsList = p.Memory, p.AwaitsList
 	if o.Listed == nil { // the driver's list failed, so the plan only explains why pods wait, and gives each host its pod
 		s.executeSlots(ctx, o, p)
 		s.warn(ctx, s.publishOffer(ctx, o.Order.Own, p.Offer))
 		s.report(o.Now, p)
 		return p.Next, nil
 	}
-	if err := s.writeState(ctx, object, p.State, responded || len(p.Remove)+len(p.Fence)+len(p.Free) > 0 || p.Drains()); err != nil {
+	if err := s.writeState(ctx, object, p.State, responded || len(p.Permits) > 0 || p.Drains()); err != nil {
 		return decide.Period, err
 	}
 	s.warn(ctx, s.publishOffer(ctx, o.Order.Own, p.Offer))

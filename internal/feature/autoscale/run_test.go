@@ -65,7 +65,9 @@ esac
 type rig struct {
 	t *testing.T
 	*scaler
-	api   *fake.Clientset
+	api *fake.Clientset
+	// store is not limited by the gate.
+	store *poolstore.Store
 	clock *testingclock.FakeClock
 	dir   string
 }
@@ -88,6 +90,7 @@ func newRig(t *testing.T) *rig {
 	r.scaler = &scaler{metrics: newMetrics(nil, "burst", 3),
 		Policy: testPolicy(), Secret: types.NamespacedName{Namespace: "ns", Name: "state"}, Driver: filepath.Join(r.dir, "driver"),
 		Endpoint: "pool.example.com:8470", Client: r.api, Clock: r.clock, Logger: slog.New(slog.DiscardHandler)}
+	r.store = poolstore.NewStore(r.api, r.Secret, r.clock)
 	return r
 }
 
@@ -220,11 +223,14 @@ esac`
 	r.must(err)
 	for _, name := range []string{"off", "on"} { // as if this autoscaler had started them
 		record := stored.Machines[r.machineName(name)]
-		record.Adopted = false
+		record.Adopted, record.LastNode, record.Linked = false, "burst-"+name, r.clock.Now()
 		stored.Machines[r.machineName(name)] = record
 	}
 	r.must(r.writeState(t.Context(), object, stored, false))
 	r.stepAfter(2 * time.Hour)
+	for range 15 {
+		r.stepAfter(time.Minute)
+	}
 	deleted, err := os.ReadFile(filepath.Join(filepath.Dir(r.Driver), "deleted"))
 	r.must(err)
 	if want := r.machineName("off") + "\n"; string(deleted) != want {
@@ -313,7 +319,7 @@ func TestUnlistedMachineIsAListError(t *testing.T) {
 	r := newRig(t).started()
 	_, object, err := r.readState(t.Context())
 	r.must(err)
-	unlisted := map[string]state.Machine{r.machineName("a"): {Phase: state.Deleting, Unlisted: true}}
+	unlisted := map[string]state.Machine{r.machineName("a"): {Phase: state.Deleting, Unlisted: true, Verified: r.clock.Now()}}
 	r.must(r.writeState(t.Context(), object, state.State{Version: inventory.StateVersion, Machines: unlisted}, false))
 	r.must(os.WriteFile(filepath.Join(r.dir, "fail-delete"), nil, 0o644))
 	r.stepAfter(0)

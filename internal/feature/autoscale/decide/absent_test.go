@@ -6,6 +6,10 @@ package decide
 import (
 	"testing"
 	"time"
+
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
 // overdueWorld returns a pool whose first machine has been absent for releaseAfter, with a pod that tolerates that.
@@ -94,4 +98,57 @@ func TestOverdueMachineThatReturnsBeforeItsDeletionIsKept(t *testing.T) {
 	m.offline, w.deleteFails = w.now, false
 	w.run(time.Hour)
 	w.expectCalls("after the return", 3, 0)
+}
+
+func TestRunningPodThatToleratesTheOutageKeepsItsMachine(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*world, *vm, *v1.Pod)
+		kept   bool
+	}{
+		"default":                {func(*world, *vm, *v1.Pod) {}, true},
+		"explicit releaseAfter":  {func(w *world, _ *vm, _ *v1.Pod) { w.OverrideTolerations = true }, false},
+		"the machine is stopped": {func(_ *world, m *vm, _ *v1.Pod) { m.stopped = true }, false},
+		"the pod is evicted":     {func(w *world, _ *vm, _ *v1.Pod) { w.evicts = true }, false},
+		"the pod never started":  {func(_ *world, _ *vm, pod *v1.Pod) { pod.Status.Phase = v1.PodPending }, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, machine := overdueWorld(t)
+			m, pod := w.vms[machine], w.podsOn(machine)[0]
+			pod.Status.Phase = v1.PodRunning
+			c.change(w, m, pod)
+			w.run(time.Hour)
+			if kept, named := m.gone.IsZero(), w.last.Stranded[machine] != ""; kept != c.kept || named != c.kept {
+				t.Errorf("kept = %t and named by an alert = %t, want %t\n%s", kept, named, c.kept, w.stored)
+			}
+		})
+	}
+}
+
+func TestBriefOmissionsAroundAStallFreeNothing(t *testing.T) {
+	for _, stall := range []time.Duration{80 * time.Second, vanishTime} {
+		w, machines := fleetWorld(t, 3)
+		m := machines[0]
+		w.evicts, m.offline = false, w.now.Add(time.Hour)
+		for range 4 {
+			m.omitted = w.now.Add(Period)
+			w.run(Period)
+			w.advance(stall)
+		}
+		if w.run(Period); !m.node {
+			t.Errorf("with stalls of %s, the machine has lost its Node", stall)
+		}
+	}
+}
+
+func TestStoredDeletionPermitsNothing(t *testing.T) {
+	w, name := overdueWorld(t)
+	w.deleteFails = true
+	w.run(time.Minute)
+	if phase := w.last.State.Machines[name].Phase; phase != state.Deleting {
+		t.Fatalf("the overdue machine is %s", phase)
+	}
+	// The host has returned between two steps, and is absent again.
+	w.vms[name].overdue, w.deleteFails = false, false
+	w.run(time.Hour)
+	w.expectCalls("before the next releaseAfter", 3, 0)
 }

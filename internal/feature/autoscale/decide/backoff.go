@@ -51,12 +51,12 @@ func (b *podBackoff) delayDeclined(candidates []candidate, promised shape) {
 	helped := map[string]bool{}
 	taints := map[string][]v1.Taint{}
 	for _, m := range b.machines.all {
-		if node := m.view.Node; node != nil {
+		if node := m.View.Node; node != nil {
 			taints[node.Name] = node.Spec.Taints
 		}
-		switch view := m.view; {
+		switch view := m.View; {
 		case !b.machines.usable(m):
-		case b.settling[m.name] && view.busy():
+		case b.settling[m.Name] && view.Busy():
 			node := promised.Node(view.Node.Name)
 			node.Status.Allocatable = view.Node.Status.Allocatable
 			b.sim.AddNode(node, view.Pods...)
@@ -64,7 +64,7 @@ func (b *podBackoff) delayDeclined(candidates []candidate, promised shape) {
 			for _, pod := range view.Pods {
 				helped[groupOf(pod)] = true
 			}
-		case b.settling[m.name]:
+		case b.settling[m.Name]:
 			b.sim.AddNode(promised.Node(view.Node.Name), promised.daemons...)
 			idle = append(idle, view.Node.Name)
 		case b.in.lasted(m.Idle, settleTime) && !view.Node.Spec.Unschedulable:

@@ -11,6 +11,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
@@ -31,6 +32,16 @@ type Cluster struct {
 	Controllers []*Controller
 }
 
+// ordinaryNodes returns the Ready Nodes that belong to no pool.
+func (c Cluster) ordinaryNodes() (names []string) {
+	for _, node := range c.Nodes {
+		if node.Labels[poolstore.LabelPool] == "" && (gate.Member{Node: node}).Works() {
+			names = append(names, node.Name)
+		}
+	}
+	return names
+}
+
 // newSimulation returns a scheduling simulation of the cluster. The Nodes and pods of the pool's machines override the informers' copies,
 // because they may have been read directly from the API server.
 func newSimulation(in *snapshot, machines *machineSet) *fit.Cluster {
@@ -38,8 +49,8 @@ func newSimulation(in *snapshot, machines *machineSet) *fit.Cluster {
 	objects.Volumes = in.simulatedVolumes()
 	sim := fit.New(in.Cluster.Nodes, in.Cluster.Pods, objects)
 	for _, m := range machines.all {
-		if node := m.view.Node; node != nil && (sim.Node(node.Name) != node || m.Phase != state.Running) {
-			sim.AddNode(node, m.view.Pods...)
+		if node := m.View.Node; node != nil && (sim.Node(node.Name) != node || m.Phase != state.Running) {
+			sim.AddNode(node, m.View.Pods...)
 		}
 	}
 	return sim

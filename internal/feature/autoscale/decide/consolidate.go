@@ -11,6 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
@@ -27,14 +28,14 @@ type consolidator struct {
 
 // consolidate continues the consolidation of a machine, or starts one. It returns, by machine, why the others are kept.
 func (c *consolidator) consolidate() (obstacles map[string]string) {
-	var current *poolMachine
-	var candidates []*poolMachine
+	var current *gate.Machine
+	var candidates []*gate.Machine
 	counts := map[string]int{}
 	for _, m := range c.machines.all {
-		counts[m.name] = len(reschedulablePods(m.view))
-		if m.consolidating() {
+		counts[m.Name] = len(reschedulablePods(m.View))
+		if consolidating(m) {
 			current = m
-		} else if c.in.ConsolidateAfter > 0 && m.stays() && m.Settled && counts[m.name] > 0 {
+		} else if c.in.ConsolidateAfter > 0 && stays(m) && m.Settled && counts[m.Name] > 0 {
 			candidates = append(candidates, m)
 			continue
 		}
@@ -45,21 +46,21 @@ func (c *consolidator) consolidate() (obstacles map[string]string) {
 	}
 	c.simulator = newDrainSimulator(c.in, c.machines, c.plan.State.Moves)
 	c.obstacles = map[string]string{}
-	if current != nil && !c.verifier.unverified(current) {
+	if current != nil && current.Owned() {
 		c.proceed(current)
 	}
-	slices.SortStableFunc(candidates, func(a, b *poolMachine) int { return cmp.Compare(counts[a.name], counts[b.name]) })
+	slices.SortStableFunc(candidates, func(a, b *gate.Machine) int { return cmp.Compare(counts[a.Name], counts[b.Name]) })
 	c.startFirst(candidates)
 	return c.obstacles
 }
 
 // startFirst starts to consolidate the first candidate machine that is eligible, and records why each of the others is kept.
-func (c *consolidator) startFirst(candidates []*poolMachine) {
+func (c *consolidator) startFirst(candidates []*gate.Machine) {
 	startBlocker := c.startBlocker()
 	for _, m := range candidates {
 		pods, why := c.trackConsolidatable(m)
 		why = cmp.Or(why, startBlocker)
-		if why == "" && c.verifier.unverified(m) {
+		if why == "" && !m.Owned() {
 			why = "the autoscaler has only just started"
 		}
 		if why == "" {
@@ -68,10 +69,10 @@ func (c *consolidator) startFirst(candidates []*poolMachine) {
 		if why == "" {
 			m.BeginConsolidation(c.in.Now)
 			c.plan.notify(v1.EventTypeNormal, "Consolidating", "Draining machine %s, because its pods have fitted on other nodes for %s",
-				m.name, c.in.ConsolidateAfter)
+				m.Name, c.in.ConsolidateAfter)
 			startBlocker = c.startBlocker()
 		}
-		c.obstacles[m.name] = why
+		c.obstacles[m.Name] = why
 	}
 }
 
@@ -79,7 +80,7 @@ func (c *consolidator) startFirst(candidates []*poolMachine) {
 func (c *consolidator) startBlocker() string {
 	for _, m := range c.machines.all {
 		if !m.Move.Started.IsZero() && !m.Deleted {
-			return "machine " + m.name + " is consolidated first"
+			return "machine " + m.Name + " is consolidated first"
 		}
 	}
 	if foreignDrain := c.foreignDrain(); foreignDrain != "" {
@@ -108,7 +109,7 @@ func (c *consolidator) foreignDrain() string {
 
 // trackConsolidatable updates the time since which a machine's pods have fit on other nodes; a new pod resets it. It returns the pods once
 // ConsolidateAfter has elapsed, and otherwise why the machine is kept.
-func (c *consolidator) trackConsolidatable(m *poolMachine) (pods []*v1.Pod, why string) {
+func (c *consolidator) trackConsolidatable(m *gate.Machine) (pods []*v1.Pod, why string) {
 	pods, why = c.simulator.assess(m)
 	m.Movable = c.in.since(why == "", m.Movable)
 	for _, pod := range pods {
@@ -121,14 +122,14 @@ func (c *consolidator) trackConsolidatable(m *poolMachine) (pods []*v1.Pod, why 
 }
 
 // proceed takes the next step of a consolidation. It checks the machine again before each eviction.
-func (c *consolidator) proceed(m *poolMachine) {
-	awaited := m.evictedPod()
+func (c *consolidator) proceed(m *gate.Machine) {
+	awaited := evictedPod(m)
 	denied := awaited != nil && awaited.DeletionTimestamp == nil
 	switch {
-	case c.needed[m.name]:
+	case c.needed[m.Name]:
 		c.abortConsolidation(m, "Pending pods need it")
 		return
-	case m.Move.Evicted.UID != "" && !denied, !m.view.busy():
+	case m.Move.Evicted.UID != "" && !denied, !m.View.Busy():
 		return
 	}
 	pods, why := c.simulator.assess(m)
@@ -143,9 +144,9 @@ func (c *consolidator) proceed(m *poolMachine) {
 	if foreignDrain := c.foreignDrain(); foreignDrain != "" && m.Move.Progress.Equal(m.Move.Started) {
 		why = "node " + foreignDrain + " of another pool is consolidated first"
 		// If two pools start a consolidation at once, the one whose Node name sorts later cancels its own.
-		if foreignDrain < m.view.Node.Name {
+		if foreignDrain < m.View.Node.Name {
 			m.CancelConsolidation()
-			c.obstacles[m.name] = why
+			c.obstacles[m.Name] = why
 			return
 		}
 	}
@@ -161,14 +162,14 @@ func (c *consolidator) proceed(m *poolMachine) {
 	case why != "":
 	case denied:
 		c.plan.Evict = append(c.plan.Evict, Eviction{Pod: awaited})
-	case c.in.lasted(m.Cordoned, bindTime) && c.in.lasted(m.Move.Progress, endpointTime):
+	case c.in.lasted(m.Cordoned, gate.BindTime) && c.in.lasted(m.Move.Progress, endpointTime):
 		c.evict(m, pods[0])
 	}
 }
 
 // awaitTermination fails a consolidation if a pod outlasts its grace period.
-func (c *consolidator) awaitTermination(m *poolMachine) {
-	for _, pod := range m.view.workloads {
+func (c *consolidator) awaitTermination(m *gate.Machine) {
+	for _, pod := range m.View.Workloads {
 		if c.in.lasted(pod.DeletionTimestamp.Time, stallTime) {
 			c.abortConsolidation(m, "pod "+PodName(pod)+" does not terminate")
 			return
@@ -177,9 +178,9 @@ func (c *consolidator) awaitTermination(m *poolMachine) {
 }
 
 // evict plans an eviction, and records what the consolidationMonitor needs to recognize the replacement.
-func (c *consolidator) evict(m *poolMachine, pod *v1.Pod) {
+func (c *consolidator) evict(m *gate.Machine, pod *v1.Pod) {
 	group := groupOf(pod)
-	e := state.Evicted{Name: PodName(pod), UID: pod.UID, Group: group, Left: countGroup(m.view.Pods, group) - 1}
+	e := state.Evicted{Name: PodName(pod), UID: pod.UID, Group: group, Left: countGroup(m.View.Pods, group) - 1}
 	e.Deadline = c.in.Now.Add(gracePeriod(pod, maxAwaitedGrace) + replaceTime)
 	if group != string(pod.UID) { // nothing replaces a pod without a controller
 		e.Before = c.simulator.rules.replicasOf(group)
@@ -203,33 +204,33 @@ const (
 	replicaBackoff, maxReplicaBackoff = 30 * time.Minute, 24 * time.Hour
 )
 
-func (m *poolMachine) consolidating() bool {
+func consolidating(m *gate.Machine) bool {
 	return m.Phase == state.Draining && !m.Move.Started.IsZero() && m.Move.Ended.IsZero()
 }
 
 // emptied reports whether a consolidation is complete: the machine has no workload, and the last replacement is available.
-func (m *poolMachine) emptied() bool {
-	return m.consolidating() && !m.view.busy() && m.Move.Evicted.UID == ""
+func emptied(m *gate.Machine) bool {
+	return consolidating(m) && !m.View.Busy() && m.Move.Evicted.UID == ""
 }
 
 // abortConsolidation fails a machine's consolidation, and reports why.
-func (d *decision) abortConsolidation(m *poolMachine, why string) {
+func (d *decision) abortConsolidation(m *gate.Machine, why string) {
 	m.FailConsolidation(d.in.Now)
-	d.plan.notify(v1.EventTypeWarning, "ConsolidationFailed", "Machine %s is kept, because %s", m.name, why)
+	d.plan.notify(v1.EventTypeWarning, "ConsolidationFailed", "Machine %s is kept, because %s", m.Name, why)
 }
 
 // evictedPod returns the pod that the machine's consolidation has last evicted, if it still exists.
-func (m *poolMachine) evictedPod() *v1.Pod {
+func evictedPod(m *gate.Machine) *v1.Pod {
 	uid := m.Move.Evicted.UID
-	if i := slices.IndexFunc(m.view.Pods, func(pod *v1.Pod) bool { return uid != "" && pod.UID == uid }); i >= 0 {
-		return m.view.Pods[i]
+	if i := slices.IndexFunc(m.View.Pods, func(pod *v1.Pod) bool { return uid != "" && pod.UID == uid }); i >= 0 {
+		return m.View.Pods[i]
 	}
 	return nil
 }
 
 // reschedulablePods returns the pods that must get another node before their machine is deleted.
-func reschedulablePods(view Member) []*v1.Pod {
-	return slices.DeleteFunc(slices.Clone(view.workloads), isTerminating)
+func reschedulablePods(view gate.Member) []*v1.Pod {
+	return slices.DeleteFunc(slices.Clone(view.Workloads), isTerminating)
 }
 
 func countGroup(pods []*v1.Pod, group string) (n int) {

@@ -11,6 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
@@ -35,16 +36,14 @@ func (c *consolidationMonitor) follow() (pending []*v1.Pod) {
 			c.followFailed(m)
 		case m.Phase != state.Draining || c.in.ConsolidateAfter <= 0:
 			m.CancelConsolidation()
-		case !m.view.connected():
-			c.abortConsolidation(m, "its node is no longer Ready")
-		case m.view.outdated():
-			c.abortConsolidation(m, outdatedHost)
-		case c.plan.State.Pause.Active(c.in.Now):
+		case !m.View.Serves():
+			c.abortConsolidation(m, "its node can no longer run pods")
+		case c.outage.Paused:
 			c.abortConsolidation(m, "most of the pool's hosts have failed")
 		default:
 			c.followEviction(m)
 			reserved := c.reserve(m)
-			if reserved != nil && m.consolidating() {
+			if reserved != nil && consolidating(m) {
 				c.abortConsolidation(m, "the Pending pod "+PodName(reserved)+" needs it")
 			}
 		}
@@ -53,12 +52,12 @@ func (c *consolidationMonitor) follow() (pending []*v1.Pod) {
 }
 
 // followFailed keeps the record of a failed consolidation while the scheduler puts pods back on the node.
-func (c *consolidationMonitor) followFailed(m *poolMachine) {
+func (c *consolidationMonitor) followFailed(m *gate.Machine) {
 	// The record is kept while the evicted pod terminates, because its replacement may need the capacity that it frees.
-	if pod := m.evictedPod(); pod != nil && pod.DeletionTimestamp != nil && c.in.Now.Before(pod.DeletionTimestamp.Time) {
+	if pod := evictedPod(m); pod != nil && pod.DeletionTimestamp != nil && c.in.Now.Before(pod.DeletionTimestamp.Time) {
 		m.Move.Ended = c.in.Now
 	}
-	if c.in.lasted(m.Move.Ended, settleTime) || !m.view.connected() {
+	if c.in.lasted(m.Move.Ended, settleTime) || !m.View.Works() {
 		m.Move = state.Consolidation{}
 	} else {
 		c.reserve(m)
@@ -67,16 +66,16 @@ func (c *consolidationMonitor) followFailed(m *poolMachine) {
 
 // reserve excludes from scale-up the pods that have become Pending during a consolidation and fit on the draining node.
 // It returns one of them, or nil.
-func (c *consolidationMonitor) reserve(m *poolMachine) (reserved *v1.Pod) {
-	start := m.Move.Started.Add(-bindTime)
+func (c *consolidationMonitor) reserve(m *gate.Machine) (reserved *v1.Pod) {
+	start := m.Move.Started.Add(-gate.BindTime)
 	isNew := func(pod *v1.Pod) bool { return !c.in.belowCutoff(pod) && !unschedulableSince(pod).Before(start) }
-	adminCordon := m.view.Node.Spec.Unschedulable && !metav1.HasAnnotation(m.view.Node.ObjectMeta, AnnotationCordon)
+	adminCordon := m.View.Node.Spec.Unschedulable && !metav1.HasAnnotation(m.View.Node.ObjectMeta, AnnotationCordon)
 	if adminCordon || !slices.ContainsFunc(c.pending, isNew) {
 		return nil
 	}
-	node := uncordoned(m.view.Node)
+	node := uncordoned(m.View.Node)
 	sim := newSimulation(c.in, c.machines)
-	sim.AddNode(node, slices.DeleteFunc(m.view.nonExpendablePods(), isTerminating)...)
+	sim.AddNode(node, slices.DeleteFunc(nonExpendablePods(m.View), isTerminating)...)
 	var remaining []*v1.Pod
 	for _, pod := range c.pending {
 		if !isNew(pod) || sim.FirstFit(pod, []string{node.Name}) < 0 {
@@ -91,9 +90,9 @@ func (c *consolidationMonitor) reserve(m *poolMachine) (reserved *v1.Pod) {
 }
 
 // followEviction completes the last eviction once its replacement is available, or fails the consolidation.
-func (c *consolidationMonitor) followEviction(m *poolMachine) {
+func (c *consolidationMonitor) followEviction(m *gate.Machine) {
 	e := m.Move.Evicted
-	old := m.evictedPod()
+	old := evictedPod(m)
 	if e.UID == "" || old != nil && old.DeletionTimestamp == nil {
 		return
 	}
@@ -111,7 +110,7 @@ func (c *consolidationMonitor) followEviction(m *poolMachine) {
 	switch {
 	case slices.ContainsFunc(c.pending, func(pod *v1.Pod) bool { return groupOf(pod) == e.Group }) && count.Bound < want.Bound:
 		c.failReplacement(m, "fits on no other node")
-	case countGroup(m.view.Pods, e.Group) > e.Left:
+	case countGroup(m.View.Pods, e.Group) > e.Left:
 		c.failReplacement(m, "has returned to it")
 	case c.onNewNode(siblings, m.Move.Progress):
 		c.failReplacement(m, "has needed a new node")
@@ -133,7 +132,7 @@ func (c *consolidationMonitor) onNewNode(pods []*v1.Pod, after time.Time) bool {
 
 // failReplacement fails a consolidation because the evicted pod was not replaced properly, and starts an eviction
 // backoff for its controller.
-func (c *consolidationMonitor) failReplacement(m *poolMachine, why string) {
+func (c *consolidationMonitor) failReplacement(m *gate.Machine, why string) {
 	e := m.Move.Evicted
 	backoffs := c.plan.State.Moves
 	backoffs[e.Group] = backoffs[e.Group].Fail(c.in.Now, replicaBackoff, maxReplicaBackoff)

@@ -9,11 +9,10 @@ import (
 	"slices"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
-	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
@@ -42,7 +41,8 @@ func newDrainSimulator(in *snapshot, machines *machineSet, backoffs map[string]s
 		rules:    newDisruptions(in.Cluster, in.volumes, in.Now),
 		backoffs: backoffs,
 		sim:      newSimulation(in, machines),
-		staying:  machines.count((*poolMachine).stays),
+		ordinary: in.Cluster.ordinaryNodes(),
+		staying:  machines.count(stays),
 	}
 	for _, pod := range in.Cluster.Pods {
 		if in.expendable(pod, in.Now) {
@@ -50,19 +50,14 @@ func newDrainSimulator(in *snapshot, machines *machineSet, backoffs map[string]s
 			s.preempted = append(s.preempted, pod)
 		}
 	}
-	for _, node := range in.Cluster.Nodes {
-		if !metav1.HasLabel(node.ObjectMeta, poolstore.LabelPool) && (Member{Node: node}).ready() {
-			s.ordinary = append(s.ordinary, node.Name)
-		}
-	}
 	for _, m := range machines.all {
 		switch {
-		case m.view.connected() && !m.stays():
+		case m.View.Works() && !stays(m):
 			// Idle machines count as cordoned, as they are during a consolidation: pods that moved there would keep that
 			// machine running, which saves nothing.
-			simulateCordon(s.sim, m.view.Node.Name)
-		case m.Phase == state.Running && m.stays():
-			s.own = append(s.own, m.view.Node.Name)
+			simulateCordon(s.sim, m.View.Node.Name)
+		case m.Phase == state.Running && stays(m):
+			s.own = append(s.own, m.View.Node.Name)
 		}
 	}
 	for _, host := range machines.manualHosts() {
@@ -81,14 +76,14 @@ func (s *drainSimulator) withholdsPods(name string) bool {
 }
 
 // assess returns a machine's pods in the order of their eviction, or why they cannot all be rescheduled.
-func (s *drainSimulator) assess(m *poolMachine) (pods []*v1.Pod, why string) {
-	if why := cmp.Or(s.machineObstacle(m), s.podObstacle(m.view)); why != "" {
+func (s *drainSimulator) assess(m *gate.Machine) (pods []*v1.Pod, why string) {
+	if why := cmp.Or(s.machineObstacle(m), s.podObstacle(m.View)); why != "" {
 		return nil, why
 	}
 	if s.placements >= maxPlacements {
 		return nil, "machines with fewer pods are consolidated first"
 	}
-	pods = inEvictionOrder(reschedulablePods(m.view), s.backoffs)
+	pods = inEvictionOrder(reschedulablePods(m.View), s.backoffs)
 	if why := s.simulateDrain(m, pods); why != "" {
 		return nil, why
 	}
@@ -96,9 +91,9 @@ func (s *drainSimulator) assess(m *poolMachine) (pods []*v1.Pod, why string) {
 }
 
 // simulateDrain cordons a machine's node and reschedules its pods in order. It returns why one of them cannot be rescheduled, or "".
-func (s *drainSimulator) simulateDrain(m *poolMachine, pods []*v1.Pod) string {
-	node := m.view.Node.Name
-	begun := m.consolidating() && m.Move.Progress.After(m.Move.Started)
+func (s *drainSimulator) simulateDrain(m *gate.Machine, pods []*v1.Pod) string {
+	node := m.View.Node.Name
+	begun := consolidating(m) && m.Move.Progress.After(m.Move.Started)
 	defer s.sim.Undo(s.sim.Mark())
 	if slices.ContainsFunc(pods, neverPreempts) {
 		for _, pod := range s.preempted {
@@ -143,12 +138,10 @@ func neverPreempts(pod *v1.Pod) bool {
 
 func assignedNode(pod *v1.Pod) string { return cmp.Or(pod.Spec.NodeName, pod.Status.NominatedNodeName) }
 
-func (s *drainSimulator) machineObstacle(m *poolMachine) string {
+func (s *drainSimulator) machineObstacle(m *gate.Machine) string {
 	switch {
-	case m.Protected():
-		return m.Protection()
-	case !s.in.Listed[m.name]:
-		return "the driver does not list it"
+	case m.Obstacle != gate.Obstacle{} && m.Owned(): // a new leader only postpones a consolidation
+		return m.Obstacle.Why
 	case s.in.Now.Before(m.Moves.Until):
 		return "its last consolidation failed; the next attempt is at " + timestamp(m.Moves.Until)
 	case s.in.Min > 0 && s.staying <= s.in.Min:
@@ -159,8 +152,8 @@ func (s *drainSimulator) machineObstacle(m *poolMachine) string {
 
 // podObstacle returns why a pod blocks the consolidation of its machine, or "". Of several pods, it reports the first
 // by name, so that the message is stable.
-func (s *drainSimulator) podObstacle(view Member) (first string) {
-	for _, pod := range view.nonExpendablePods() {
+func (s *drainSimulator) podObstacle(view gate.Member) (first string) {
+	for _, pod := range nonExpendablePods(view) {
 		if pod.DeletionTimestamp != nil {
 			continue
 		}

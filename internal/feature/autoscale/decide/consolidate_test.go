@@ -14,6 +14,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/protection"
 )
 
@@ -258,7 +259,7 @@ func TestConsolidationContinuesAfterARestart(t *testing.T) {
 		f.deploy("web", "1", nil, "m", "m")
 		f.runUntil("an eviction", func() bool { return f.evictions > 0 })
 		f.restarted = f.now
-		f.run(noticeTime - Period)
+		f.run(gate.NoticeTime - Period)
 		if f.evictions > 1 {
 			t.Fatal("an autoscaler that has seen no host evicts a pod")
 		}

@@ -20,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
@@ -80,7 +81,7 @@ type fleet struct {
 	crashes *rand.Rand
 	// quietPeriod replaces the period between steps in which nothing is in progress, which shortens long histories.
 	quietPeriod time.Duration
-	// restarted is when the autoscalers last started. They hold their pools for noticeTime afterwards.
+	// restarted is when the autoscalers last started. They hold their pools for gate.NoticeTime afterwards.
 	restarted time.Time
 	// down names a pool whose autoscaler does not run.
 	down string
@@ -233,10 +234,10 @@ func (f *fleet) schedule(pod *v1.Pod) {
 
 func (f *fleet) observe(pool string) Observation {
 	o := Observation{
-		ListedAt: f.now, Now: f.now, Listed: map[string]bool{}, Members: map[string]Member{}, FreeSlots: 10, Results: map[string]Result{},
-		Pending:      f.podsWhere(IsPending),
-		Verification: Verification{Since: f.restarted},
-		Cluster:      Cluster{Nodes: f.nodes, Budgets: f.budgets, Pods: f.podsWhere(func(pod *v1.Pod) bool { return pod.Spec.NodeName != "" })},
+		ListedAt: f.now, Now: f.now, Listed: map[string]bool{}, Members: map[string]gate.Member{}, FreeSlots: 10, Results: map[string]Result{},
+		Pending: f.podsWhere(IsPending),
+		Memory:  gate.Memory{Since: f.restarted},
+		Cluster: Cluster{Nodes: f.nodes, Budgets: f.budgets, Pods: f.podsWhere(func(pod *v1.Pod) bool { return pod.Spec.NodeName != "" })},
 	}
 	if text := f.states[pool]; text != nil {
 		if err := json.Unmarshal(text, &o.State); err != nil {
@@ -258,7 +259,10 @@ func (f *fleet) observe(pool string) Observation {
 			continue
 		}
 		o.Listed[node.Name] = true
-		o.Members[node.Name] = Member{Token: true, Named: true, Claims: []Claim{{ID: node.Name}}, NodeName: node.Name, Node: node, Pods: f.podsOn(node.Name)}
+		o.Members[node.Name] = gate.Member{
+			Token: true, Named: true, Claims: []gate.Claim{{ID: node.Name}}, NodeName: node.Name, Node: node, Pods: f.podsOn(node.Name),
+			Fresh: isRead(o.State, node.Name),
+		}
 		if metav1.HasAnnotation(node.ObjectMeta, AnnotationCordon) {
 			o.Cordoned = append(o.Cordoned, node.Name)
 		}
@@ -296,7 +300,7 @@ func (f *fleet) execute(pool string, p Plan) {
 			e.Pod.DeletionTimestamp = new(metav1.NewTime(f.now.Add(10 * time.Second)))
 		}
 	}
-	for _, name := range p.Remove {
+	for _, name := range deleted(p) {
 		if slices.ContainsFunc(f.podsOn(name), func(pod *v1.Pod) bool { return f.pools[pool].KeepsMachine(pod, f.now) }) {
 			f.t.Fatalf("%s: machine %s is deleted with pods\n%s", f.now, name, f.states[pool])
 		}

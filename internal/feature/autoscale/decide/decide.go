@@ -7,21 +7,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/nodetemplate"
-	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
 const (
-	// vanishTime is how long a machine must be missing from the driver's list to count as gone. It outlasts a brief fault of the cloud's API,
-	// because freeing its slot and deleting a machine cannot be undone. neverListedTime applies instead if it was never listed and never
-	// joined.
-	vanishTime, neverListedTime = 3 * time.Minute, 30 * time.Second
-	// noticeTime is an upper bound on the time that the pool takes to report a lost host as disconnected.
-	noticeTime = 2 * time.Minute
-	// settleTime is how long the scheduler gets to use a new node, and bindTime how long a binding may be in flight after a cordon.
+	// settleTime is how long the scheduler gets to use a new node.
 	settleTime = 30 * time.Second
-	bindTime   = 4 * time.Second
 	// Period is the longest time between two iterations (steps) of the autoscaler's loop.
 	Period = 10 * time.Second
 	// ShortPeriod is the shortest such time.
@@ -34,10 +27,11 @@ const (
 
 // Policy is the part of the Options on which decisions depend.
 type Policy struct {
-	Pool                                               string
-	Min, Max                                           int
-	IdleTime, ScaleUpDelay, JoinTimeout, DriverTimeout time.Duration
-	Template                                           nodetemplate.Template
+	gate.Rules
+	Pool                        string
+	Min                         int
+	ScaleUpDelay, DriverTimeout time.Duration
+	Template                    nodetemplate.Template
 	// ConsolidateAfter is how long a machine's pods must fit elsewhere until they are evicted. Zero turns consolidation off.
 	ConsolidateAfter time.Duration
 	// PriorityCutoff is the least priority of a pod that starts or keeps a machine.
@@ -46,15 +40,13 @@ type Policy struct {
 	DeleteLocalVolumes bool
 	// SpareSlots, if positive, makes the autoscaler set the replicas of the pool's StatefulSet, so that this many free slots have a pod.
 	SpareSlots int
-	// ShutdownAfter, if positive, is how long a new machine may run without a link before it shuts itself down.
-	ShutdownAfter time.Duration
 }
 
 // decision is what the stages of a scaling decision share.
 type decision struct {
 	in       *snapshot
 	machines *machineSet
-	verifier *verifier
+	outage   gate.Outage
 	plan     *Plan
 }
 
@@ -62,9 +54,8 @@ type decision struct {
 func Scaling(policy Policy, o Observation) Plan {
 	in := newSnapshot(policy, o)
 	machines := newMachineSet(in)
-	verifier := newVerifier(in)
-	p := &Plan{State: o.State, Counts: map[string]int{}, Next: Period}
-	d := &decision{in: in, machines: machines, verifier: verifier, plan: p}
+	p := &Plan{State: o.State, Memory: o.Memory, Counts: map[string]int{}, Next: Period}
+	d := &decision{in: in, machines: machines, plan: p}
 	if o.Listed == nil {
 		for _, pod := range slices.Concat(o.Pending, in.untried) {
 			p.reject(in.Pool, pod, "its driver fails to list the machines")
@@ -78,11 +69,10 @@ func Scaling(policy Policy, o Observation) Plan {
 		slots.scale()
 	}
 	p.Offer = makeOffer(in, machines, p)
-	p.Verification = verifier.current
 	p.State.Version = inventory.StateVersion
 	p.State.Machines = machines.records()
 	for _, m := range machines.all {
-		p.Counts[m.state()]++
+		p.Counts[stateOf(m)]++
 		p.AwaitsList = p.AwaitsList || in.awaitsList(m)
 	}
 	return *p
@@ -92,17 +82,8 @@ func Scaling(policy Policy, o Observation) Plan {
 // machine records and the plan.
 func reconcile(d *decision) {
 	tracker := tracker{decision: d}
-	tracker.trackInstallation()
-	tracker.adopt()
-	listIncomplete := tracker.track()
-
-	outages := outageDetector{decision: d}
-	tentative := outages.updatePause()
-
-	failures := failureHandler{decision: d, listIncomplete: listIncomplete}
-	for _, m := range d.machines.all {
-		failures.handle(m)
-	}
+	tracker.track()
+	d.judge()
 
 	monitor := consolidationMonitor{decision: d, pending: d.in.Pending}
 	pending := monitor.follow()
@@ -112,15 +93,14 @@ func reconcile(d *decision) {
 	needed := provisioner.scaleUp(pending)
 
 	var obstacles map[string]string
-	remover := idleRemover{decision: d}
-	if d.plan.State.Pause.Active(d.in.Now) {
-		launcher.probe()
-		remover.cancelDrains()
-	} else {
+	if !d.outage.Paused {
 		consolidator := consolidator{decision: d, needed: needed}
 		obstacles = consolidator.consolidate()
-		remover.scaleDown(needed)
 	}
+	launcher.probe()
+
+	remover := idleRemover{decision: d}
+	remover.scaleDown(needed)
 
 	tainter := surplusTainter{decision: d, needed: needed}
 	tainter.taint()
@@ -130,8 +110,4 @@ func reconcile(d *decision) {
 
 	explainer := explainer{decision: d, needed: needed, obstacles: obstacles}
 	d.plan.Stranded = explainer.explain()
-
-	if tentative {
-		d.plan.State.Pause = state.Pause{}
-	}
 }

@@ -13,8 +13,10 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/nodetemplate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
 func TestScaleUp(t *testing.T) {
@@ -130,8 +132,8 @@ func TestMachineLifecycle(t *testing.T) {
 		"disconnected":           {func(w *world, m *vm) { m.offline = w.now.Add(time.Hour) }, time.Hour, true, 1},
 		"list is empty":          {func(w *world, _ *vm) { w.listEmpty = true }, time.Hour, true, 1},
 		"all state is lost":      {func(w *world, m *vm) { w.stored, m.token, m.claimLost = nil, false, w.now.Add(time.Hour) }, time.Hour, true, 1},
-		"new orphan":             {func(w *world, _ *vm) { w.vms["orphan"] = &vm{created: epoch, token: true} }, 4 * time.Minute, true, 2},
-		"old orphan":             {func(w *world, _ *vm) { w.vms["orphan"] = &vm{created: epoch, token: true} }, 6 * time.Minute, true, 1},
+		"new orphan":             {func(w *world, _ *vm) { w.vms["orphan"] = &vm{created: epoch, token: true, invited: epoch} }, 4 * time.Minute, true, 2},
+		"old orphan":             {func(w *world, _ *vm) { w.vms["orphan"] = &vm{created: epoch, token: true, invited: epoch} }, 6 * time.Minute, true, 1},
 		// It may work for the cluster from whose backup this one is restored.
 		"orphan without a token": {func(w *world, _ *vm) { w.vms["orphan"] = &vm{created: epoch} }, time.Hour, true, 2},
 		"claim lost during the removal": {func(w *world, m *vm) {
@@ -170,8 +172,8 @@ func TestMachineLifecycle(t *testing.T) {
 	}
 }
 
-func classified(view Member) Member {
-	return testPolicy().withWorkloads(map[string]Member{"m": view}, epoch)["m"]
+func classified(view gate.Member) gate.Member {
+	return testPolicy().withWorkloads(map[string]gate.Member{"m": view}, epoch)["m"]
 }
 
 func TestBusyIgnoresPodsThatNeedNoNode(t *testing.T) {
@@ -182,17 +184,17 @@ func TestBusyIgnoresPodsThatNeedNoNode(t *testing.T) {
 	}
 	terminating := pod(func(p *v1.Pod) { p.DeletionTimestamp = new(metav1.NewTime(epoch)) })
 	for name, c := range map[string]struct {
-		view Member
+		view gate.Member
 		want bool
 	}{
-		"ReplicaSet":          {Member{Pods: pod(func(p *v1.Pod) { ownedBy(p, "ReplicaSet") })}, true},
-		"DaemonSet":           {Member{Pods: pod(func(p *v1.Pod) { ownedBy(p, "DaemonSet") })}, false},
-		"static":              {Member{Pods: pod(func(p *v1.Pod) { p.Annotations = map[string]string{v1.MirrorPodAnnotationKey: ""} })}, false},
-		"finished":            {Member{Pods: pod(func(p *v1.Pod) { p.Status.Phase = v1.PodSucceeded })}, false},
-		"terminating":         {Member{Pods: terminating}, true},
-		"evicted when absent": {Member{Pods: terminating, Absent: true}, false},
+		"ReplicaSet":          {gate.Member{Pods: pod(func(p *v1.Pod) { ownedBy(p, "ReplicaSet") })}, true},
+		"DaemonSet":           {gate.Member{Pods: pod(func(p *v1.Pod) { ownedBy(p, "DaemonSet") })}, false},
+		"static":              {gate.Member{Pods: pod(func(p *v1.Pod) { p.Annotations = map[string]string{v1.MirrorPodAnnotationKey: ""} })}, false},
+		"finished":            {gate.Member{Pods: pod(func(p *v1.Pod) { p.Status.Phase = v1.PodSucceeded })}, false},
+		"terminating":         {gate.Member{Pods: terminating}, true},
+		"evicted when absent": {gate.Member{Pods: terminating, Slot: poolstore.PhaseAbsent}, false},
 	} {
-		if got := classified(c.view).busy(); got != c.want {
+		if got := classified(c.view).Busy(); got != c.want {
 			t.Errorf("%s: busy = %t", name, got)
 		}
 	}
@@ -218,10 +220,10 @@ func TestPodDuringTheCordonKeepsTheMachine(t *testing.T) {
 func TestDeleteBeforeAMachineCanAppearIsNotFinal(t *testing.T) {
 	w := newWorld(t, 1)
 	o := w.observe()
-	o.State.Machines, o.Results = map[string]state.Machine{"late": {Phase: state.Deleting, Appears: w.now, Deleted: true}}, map[string]Result{"late": Deleted}
+	o.State.Machines, o.Results = map[string]state.Machine{"late": {Phase: state.Deleting, Appears: w.now, Deleted: true, Verified: w.now}}, map[string]Result{"late": Deleted}
 	p := Scaling(w.Policy, o)
-	if len(p.Remove) != 1 || len(p.State.Machines) != 1 {
-		t.Fatalf("remove = %v and machines = %v, want a second call of delete", p.Remove, p.State.Machines)
+	if len(p.Permits) != 1 || len(p.State.Machines) != 1 {
+		t.Fatalf("remove = %v and machines = %v, want a second call of delete", deleted(p), p.State.Machines)
 	}
 	o.State = p.State
 	if len(Scaling(w.Policy, o).State.Machines) > 0 {
@@ -261,6 +263,18 @@ func TestUnlistedMachinesCountUntilTheyAreListedOrCleared(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestNextLeaderCompletesTheDeletionOfAnIdleMachine(t *testing.T) {
+	w, m := busyWorld(t)
+	w.pods, w.deleteFails = nil, true
+	for m.node {
+		w.run(time.Second)
+	}
+	w.deleteFails = false
+	w.restart()
+	w.run(time.Minute)
+	w.expect("after the restart", 0, 0)
 }
 
 func TestFailingDeleteBacksOff(t *testing.T) {
@@ -373,8 +387,8 @@ func TestPlanCountsAJoinFailureOnce(t *testing.T) {
 	w := newWorld(t, 1)
 	o := w.observe()
 	late := o.Now.Add(-w.JoinTimeout)
-	o.State.Machines = map[string]state.Machine{"late": {Phase: state.Running, Created: late, Unclaimed: late}}
-	o.Listed, o.Members = map[string]bool{"late": true}, map[string]Member{"late": {Token: true}}
+	o.State.Machines = map[string]state.Machine{"late": {Phase: state.Running, Created: late, Verified: o.Now}}
+	o.Listed, o.Members = map[string]bool{"late": true}, map[string]gate.Member{"late": {Token: true}}
 	for _, want := range []int{1, 0} {
 		p := Scaling(w.Policy, o)
 		o.State = p.State

@@ -9,34 +9,24 @@
 // Each concern is a small type, and reconcile runs them in this order. They share a read-only snapshot of the inputs, the machineSet
 // with the records, and the plan. A machine's phase changes only through the transitions in package state.
 //
-//	tracker, verifier     update the records, and know which machines belong to this cluster
-//	outageDetector        pauses deletion while most hosts have failed
-//	failureHandler        deletes the machines that never joined, have vanished or have stopped working
+//	tracker               updates the records
+//	judge                 gets the verdicts of package gate, pauses during an outage, and begins the deletion of failed machines
 //	consolidationMonitor  awaits the replacement of an evicted pod
 //	provisioner           scales up, with the templateLearner, the gangWaiter, the podBackoff, the packer and the launcher
 //	consolidator          evicts the pods of a machine that the drainSimulator can place elsewhere
 //	idleRemover           drains and deletes idle machines
 //	surplusTainter        steers new pods away from the machines that the load does not need
-//	terminator            derives the effects from the phases, with the shutdownEvictor
+//	terminator            derives the effects from the phases and the gate's permits, with the shutdownEvictor
 //	explainer             reports why each machine exists
 //	slotScaler            sets the StatefulSet's replicas, also while the driver's list fails
 //
 // # Creation and deletion
 //
-// A machine counts toward the maximum from before its create until delete has succeeded and the list lacks it. Effects follow from the
-// stored phases, so the next process repeats those that were interrupted.
+// A machine counts toward the maximum from before its create until package gate finds it gone. Effects follow from the stored phases, so
+// the next process repeats those that were interrupted. A deletion that loses its proof is canceled.
 //
-// An idle machine is cordoned, checked with fresh reads, drained of its DaemonSet pods, and deleted once its slot is freed. A pod that
-// arrives before that keeps the machine. Before a deletion, the autoscaler evicts a connected machine's remaining pods in three groups:
-// those below the priority cutoff, DaemonSet pods, and system-critical DaemonSet pods.
-//
-// A machine that does not work may still run its pods, so the order is reversed: the driver deletes it, and the slot is freed once the
-// list lacks it. The slot's pod counts the pool's releaseAfter and marks the slot as overdue, after which no pod keeps the machine.
-//
-// A machine has vanished only if two sources agree: the list lacks it, and its host is disconnected.
-//
-// While a Node without a claim has pods, a machine without a claim may be running them. That machine does not count as vanished, freed
-// or unclaimed, and a deletion that has begun waits. A machine whose token is still unused cannot have joined, and is exempt.
+// An idle machine is cordoned and checked with fresh reads. Before its deletion, the autoscaler evicts a connected machine's remaining pods
+// in three groups: those below the priority cutoff, DaemonSet pods, and system-critical DaemonSet pods.
 //
 // # Slots on demand
 //
@@ -77,34 +67,6 @@
 // A pool starts a machine for a pod only if every preferred pool has declined the pod or has stopped working, and no pool boots one for it.
 // A machine that is about to start counts for the pods of preferred pools, which wait briefly for that offer.
 // The offers of the other pools are a part of the Observation. A lost offer costs at most a second machine for a pod.
-//
-// # What keeps a failed machine
-//
-//   - Its protection: an annotation of its Node, or a bound local volume. The record repeats both, because the Node ends with the claim.
-//     If such a machine vanishes from the list, its slot is freed without a call of delete.
-//     The slot's Lease repeats the protection for the host (see package selfshutdown).
-//   - An outdated host, which is connected but too old for its node. It counts toward the maximum, but neither toward the minimum nor as
-//     capacity. While it is disconnected, it is treated like any other absent host.
-//   - A pause, while most machines have failed, which is attributed to the pool and not to the machines. One probe machine at a time
-//     tests the pool. The machines that had failed before a new one became Ready do not count toward a pause. In a full pool, a host
-//     that works for reachedTime replaces the probe. The end of a pause restarts the machines' timers.
-//   - Missing verification. A restored copy of the cluster lists the same machines as the original. A process therefore deletes a machine
-//     only if it has started it, or if it or the slot's current pod has seen the host connected. A machine that has never been Ready also
-//     counts if it was created shortly before the process became the leader: within JoinTimeout or recentTime, whichever is longer.
-//     A process that starts within recentTime of its predecessor inherits the verification of the disconnected machines.
-//     The first process of a pool that was pruned and put back finds the same ConfigMap and another Deployment. The pool may have moved
-//     to another cluster, so only a connection verifies its earlier machines. One that stays away for JoinTimeout counts neither toward
-//     a pause nor as a blocked rollout, but an earlier pause continues.
-//     A machine that is powered off and has had no link to this cluster for ShutdownAfter is assumed to have shut itself down. It needs
-//     no verification, and does not count in those two ways either. A restored copy thus deletes a machine that is off for stoppedTime.
-//     That excludes a machine with neither a record nor a slot, whose protection is unknown.
-//     All other evidence that a host has connected stays in memory, because a restored copy inherits the stored state.
-//
-// # Old and incomplete lists
-//
-// Several steps share one list. A timeout that relies on the list therefore ends only with a list that began after it has expired.
-//
-// Once the driver has omitted a connected machine for noticeTime, each list counts as an error until it shows that machine.
 //
 // # Backoffs
 //

@@ -6,111 +6,65 @@ package decide
 import (
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
-const reasonNeverJoined = "MachineNeverJoined"
-
-// failureHandler deletes the machines that were not created, never joined, have vanished or have stopped working.
-type failureHandler struct {
-	*decision
-	// listIncomplete is true if the driver's list omits a machine whose host is connected. No machine then counts as gone for being unlisted.
-	listIncomplete bool
-}
-
-// handle deletes a machine that has failed, or reconsiders its deletion.
-func (h *failureHandler) handle(m *poolMachine) {
-	m.vanished = h.vanished(m)
-	if m.Phase == state.Deleting {
-		h.reconsider(m)
-		return
+// judge gets the gate's verdicts, and changes the phases and the pause accordingly.
+func (d *decision) judge() {
+	previous := d.in.State.Pause.Cause
+	d.plan.Memory, d.outage = gate.Judge(d.in.Rules, d.in.Facts, d.machines.all, previous, len(d.machines.manualHosts()))
+	d.plan.State.Pause.Cause = d.outage.Cause
+	switch d.outage.Cause {
+	case previous:
+	case "":
+		d.resume()
+	default:
+		d.plan.notify(v1.EventTypeWarning, "ScalingPaused",
+			"%d of the pool's %d hosts are absent or not Ready, so no machine is deleted until they return or a new one is Ready, "+
+				"for at most %s: check the pool's endpoint and pods, and that autoscale.max allows one more machine",
+			d.outage.Failed, d.outage.Hosts, gate.MaxPause)
 	}
-	reason, why := h.failure(m)
-	if reason == "" {
-		return
-	}
-	m.BeginDeletion()
-	h.plan.notify(v1.EventTypeWarning, reason, "Deleting machine %s, because %s", m.name, why)
-	if reason == reasonNeverJoined {
-		h.plan.JoinFailures++
-	}
-	if reason == reasonNeverJoined && h.plan.State.Pause.Active(h.in.Now) {
-		h.plan.State.Pause.Since = h.in.Now
-	}
-	if reason == reasonNeverJoined || h.in.Results[m.name] == CreateFailed {
-		h.plan.State.Create = h.plan.State.Create.Fail(h.in.Now, createBackoff, maxCreateBackoff)
+	for _, m := range d.machines.all {
+		d.follow(m)
 	}
 }
 
-// reconsider cancels the deletion of a machine that has turned out to be in use, outdated or protected.
-func (h *failureHandler) reconsider(m *poolMachine) {
-	switch {
-	case h.in.inFlight(m): // a running delete cannot be taken back
-	case m.view.connected() && m.view.busy():
-		m.CancelDeletion()
-		h.plan.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because its node %s has pods", m.name, m.view.Node.Name)
-	case m.view.outdated() && m.view.linked() && !m.Deleted:
-		m.CancelDeletion()
-		h.plan.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because %s", m.name, outdatedHost)
-	case m.Protected() && !m.Deleted && !m.vanished:
-		m.CancelDeletion()
-		h.plan.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because %s", m.name, m.Protection())
-	}
-}
-
-// failure returns the event reason and the explanation for deleting a machine other than for idleness, or "".
-func (h *failureHandler) failure(m *poolMachine) (reason, why string) {
-	claimed := len(m.view.Claims) > 0
-	switch {
-	case h.in.Results[m.name] == CreateFailed && !claimed:
-		return "MachineNotCreated", "its creation failed"
-	case h.in.mayBeInUse(m.view):
-	case m.vanished:
-		return classifyFailure(m, "MachineVanished", "the driver does not list it")
-	case h.verifier.unverified(m), m.Protected(), m.view.outdated():
-	case m.view.Freed && !claimed:
-		return classifyFailure(m, "MachineReleased", "the pool has freed its slot")
-	case m.keptBy(h.plan.State.Pause, h.in.Now):
-	case m.view.Overdue && !m.view.ready() && !m.blocksRollout() && !h.in.mayReappear(m): // its omission may have ended a pause
-		return classifyFailure(m, "MachineAbsent", "its host has been disconnected for the pool's releaseAfter")
-	case claimed:
-		return h.nodeFailure(m)
-	case h.in.lasted(m.Unclaimed, h.in.JoinTimeout):
-		return classifyFailure(m, "MachineUnclaimed", "it has held no slot for "+h.in.JoinTimeout.String())
-	}
-	return "", ""
-}
-
-// classifyFailure returns a failure as it is, or as a join failure if the machine has never been Ready.
-func classifyFailure(m *poolMachine, reason, why string) (string, string) {
-	if m.Ready.IsZero() && m.view.Token {
-		return reasonNeverJoined, "it has never been a Ready node, and " + why
-	}
-	return reason, why
-}
-
-// vanished reports whether a machine has been missing from the driver's list for long enough to count as gone, and that list is reliable.
-func (h *failureHandler) vanished(m *poolMachine) bool {
-	wait := vanishTime
-	if !m.Listed && m.view.Token && !m.view.Used {
-		wait = neverListedTime
-	}
-	return h.in.listedAfter(m.Missing, wait) && !m.Unlisted && !h.listIncomplete
-}
-
-// nodeFailure returns the event reason and the explanation for deleting a machine that has joined the pool but is not Ready, or "". It
-// waits only for the grace periods of evicted pods, because such a node may never confirm their termination.
-func (h *failureHandler) nodeFailure(m *poolMachine) (reason, why string) {
-	switch view := m.view; {
-	case m.blocksRollout() || view.busy() && !view.evictedBy(h.in.Now) && !view.useless():
-	case m.Ready.IsZero():
-		if h.in.lasted(m.Created, h.in.JoinTimeout) {
-			return reasonNeverJoined, "its node is not Ready after " + h.in.JoinTimeout.String()
+// resume ends a pause. The outage counts neither as idle time nor toward the backoff of new machines.
+func (d *decision) resume() {
+	for _, m := range d.machines.all {
+		if !m.Idle.IsZero() {
+			m.Idle = d.in.Now
 		}
-	case !view.Absent && view.busy() && view.useless() && h.in.lasted(m.NotReady, h.in.IdleTime):
-		return "MachineNotReady", "no pod has been able to start on its node for " + h.in.IdleTime.String()
-	case !view.Absent && view.busy() && h.in.lasted(m.NotReady, h.in.IdleTime): // a NotReady machine without workloads is left to scale-down
-		return "MachineNotReady", "its node has not been Ready for " + h.in.IdleTime.String() + ", and its pods are evicted"
 	}
-	return "", ""
+	d.plan.State.Create = state.Retry{}
+	d.plan.notify(v1.EventTypeNormal, "ScalingResumed", "The pool no longer has a majority of failed hosts")
+}
+
+// follow begins the deletion of a machine that has failed, and cancels one that has lost its proof. A call of delete cannot be taken back.
+func (d *decision) follow(m *gate.Machine) {
+	switch proven := (m.Proof != gate.Proof{}); {
+	case m.Phase == state.Deleting:
+		if !proven && !d.in.inFlight(m) && (!m.Deleted || m.View.Works()) {
+			m.CancelDeletion()
+			d.plan.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because the reason no longer holds", m.Name)
+		}
+	case proven && m.Proof.Reason != gate.ReasonDrained:
+		m.BeginDeletion()
+		d.plan.notify(v1.EventTypeWarning, m.Proof.Reason, "Deleting machine %s, because %s", m.Name, m.Proof.Why)
+		if m.Proof.Reason == gate.ReasonNeverJoined {
+			d.plan.JoinFailures++
+		}
+		if m.IsNew() {
+			d.plan.State.Create = d.plan.State.Create.Fail(d.in.Now, createBackoff, maxCreateBackoff)
+		}
+	}
+}
+
+// creationObstacle returns why an outage blocks scale-up, or "". The machine that tests for the outage is exempt.
+func (d *decision) creationObstacle() string {
+	if d.outage.Paused && d.outage.Cause == state.HostsAbsent {
+		return "most of its hosts are absent, so it waits for them or for one new machine, for at most " + gate.MaxPause.String()
+	}
+	return ""
 }

@@ -10,6 +10,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
@@ -31,7 +32,7 @@ func gangMates(in *snapshot) (mates []*v1.Pod) {
 	}
 	empty := map[string]bool{}
 	for _, view := range in.Members {
-		empty[view.NodeName] = !view.busy()
+		empty[view.NodeName] = !view.Busy()
 	}
 	for _, pod := range in.Cluster.Unbound {
 		nominated := pod.Status.NominatedNodeName
@@ -53,16 +54,16 @@ type gangWaiter struct {
 // withoutWaiting returns the candidates that disprove the simulation if a machine has room for them. demand also has the pods that other
 // pools serve.
 func (w *gangWaiter) withoutWaiting(candidates []candidate, demand []*v1.Pod) []candidate {
-	offered := slices.DeleteFunc(slices.Clone(w.machines.all), func(m *poolMachine) bool {
-		return !w.machines.usable(m) || m.view.busy() && !w.settling[m.name]
+	offered := slices.DeleteFunc(slices.Clone(w.machines.all), func(m *gate.Machine) bool {
+		return !w.machines.usable(m) || m.View.Busy() && !w.settling[m.Name]
 	})
 	if len(offered) == 0 || len(candidates) == 0 {
 		return slices.Clone(candidates)
 	}
-	slices.SortStableFunc(offered, func(a, b *poolMachine) int { return a.Idle.Compare(b.Idle) })
+	slices.SortStableFunc(offered, func(a, b *gate.Machine) int { return a.Idle.Compare(b.Idle) })
 	var nodes []string
 	for _, m := range offered {
-		nodes = append(nodes, m.view.Node.Name)
+		nodes = append(nodes, m.View.Node.Name)
 	}
 	sim := newDemandSimulation(w.in, w.machines, demand)
 	incomplete := w.incomplete(sim, candidates, demand)
@@ -71,7 +72,7 @@ func (w *gangWaiter) withoutWaiting(candidates []candidate, demand []*v1.Pod) []
 		limit += w.in.JoinTimeout
 	}
 	// Each recreated pod restarts its own wait, so the idle time of the machines beyond the minimum has a limit too.
-	idle := slices.DeleteFunc(slices.Clone(offered), func(m *poolMachine) bool { return m.Idle.IsZero() })
+	idle := slices.DeleteFunc(slices.Clone(offered), func(m *gate.Machine) bool { return m.Idle.IsZero() })
 	overdue := len(idle) > w.in.Min && w.in.lasted(idle[w.in.Min].Idle, w.in.IdleTime+limit)
 	return slices.DeleteFunc(slices.Clone(candidates), func(c candidate) bool {
 		backoffEnd := w.plan.State.Groups[groupOf(c.pod)].Until
@@ -80,7 +81,7 @@ func (w *gangWaiter) withoutWaiting(candidates []candidate, demand []*v1.Pod) []
 			return false
 		}
 		i := sim.FirstFit(c.pod, nodes)
-		if i < 0 || offered[i].view.busy() {
+		if i < 0 || offered[i].View.Busy() {
 			return i >= 0
 		}
 		start := latest(offered[i].Idle, latest(unschedulableSince(c.pod), backoffEnd))
@@ -108,7 +109,7 @@ func (w *gangWaiter) incomplete(sim *fit.Cluster, candidates []candidate, demand
 	var nodes []string
 	for _, m := range w.machines.all {
 		if w.machines.usable(m) && (len(w.settling) > 0 || w.in.lasted(m.Idle, settleTime)) {
-			nodes = append(nodes, m.view.Node.Name)
+			nodes = append(nodes, m.View.Node.Name)
 		}
 	}
 	for _, c := range candidates {

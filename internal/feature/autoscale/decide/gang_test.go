@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
@@ -43,10 +44,10 @@ func (s *shortScene) run(d time.Duration) {
 			}
 			s.refused++
 			s.o.Results[name] = CreateFailed
-			s.o.Members[name] = Member{}
+			s.o.Members[name] = gate.Member{}
 			delete(s.o.Listed, name)
 		}
-		for _, name := range s.last.Remove {
+		for _, name := range deleted(s.last) {
 			s.o.Results[name] = Deleted
 		}
 	}

@@ -5,29 +5,35 @@ package decide
 
 import (
 	"bytes"
-	"encoding/json"
 	"flag"
 	"fmt"
+	"math"
+	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 )
 
 // TestRandomHistories plays faults at random on one pool, or on two that serve the same pods. The world checks that the maximum holds,
 // that no machine in use is removed, that none with a bound local volume is deleted without consent, that no working machine is deleted
-// without a drain, and that a failed list changes nothing. After the faults, the pods must run in bounded time without an administrator,
-// and then the pools must settle at the machines that they need.
+// without a drain, that an alert names each failed machine that stays, and that a failed list changes nothing. After the faults, the pods
+// must run in bounded time without an administrator, and then the pools must settle at the machines that they need.
+//
+// Two combinations are undecidable, and the world exempts exactly the machines that they hit (see type vm).
 func TestRandomHistories(t *testing.T) {
 	for seed := range *histories {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
 			h := newHistory(t, seed)
+			t.Cleanup(func() { h.printTraceOfFailure(t) })
 			for range 120 {
-				h.each((*world).disturb)
+				h.each(h.disturb)
 				h.run(10 * time.Second)
 			}
 			h.each((*world).checkRestoredCopy)
@@ -35,7 +41,7 @@ func TestRandomHistories(t *testing.T) {
 
 			size := h.sum(func(w *world) int { return w.Max })
 			h.pods = h.pools[0].addPods(size, "3")
-			h.run(2*testPolicy().JoinTimeout + testPolicy().IdleTime) // the last lost claim returns
+			h.runUntil(func(w *world) bool { return !w.anyVM(w.isStillDisturbed) })
 			h.checkPodsAreServed(t)
 			h.settle(func(w *world) bool { return len(w.podsOn("")) == 0 && len(w.alive()) == w.Max })
 			h.each(func(w *world) { w.expect("after the faults", w.Max, 0) })
@@ -55,14 +61,21 @@ type history struct {
 	pools []*world
 	pods  []*v1.Pod
 	now   time.Time
+	// events has a bit for each kind of event that may occur. Without the frequent ones, the timeouts of the others can expire.
+	events uint64
 }
 
 func newHistory(t *testing.T, seed uint64) *history {
-	h := &history{now: epoch}
+	h := &history{now: epoch, events: math.MaxUint64}
+	if seed%7 > 2 {
+		h.events = rand.New(rand.NewPCG(seed, 1)).Uint64() | 1
+	}
 	for i, name := range []string{"spot", "demand"}[:1+seed%3/2] {
 		w := newWorld(t, seed+uint64(i)<<32)
-		w.Pool, w.serial, w.evicts = name, i*10_000_000, true
+		w.Pool, w.serial, w.starts = name, i*10_000_000, true
+		w.evicts, w.OverrideTolerations = w.random.IntN(4) > 0, w.random.IntN(2) == 0
 		w.Max, w.faults = 1+w.random.IntN(5), w.random.Float64()/8
+		w.crashes = w.faults * float64(w.random.IntN(2))
 		w.Min, w.slots = w.random.IntN(2), w.Max+w.random.IntN(2)
 		w.DeleteLocalVolumes = seed%5 == 4
 		if seed%2 == 1 {
@@ -75,6 +88,15 @@ func newHistory(t *testing.T, seed uint64) *history {
 		h.pools = append(h.pools, w)
 	}
 	return h
+}
+
+func (h *history) printTraceOfFailure(t *testing.T) {
+	if !t.Failed() {
+		return
+	}
+	for _, w := range h.pools {
+		t.Logf("the trace of pool %s, with min %d and max %d:\n%s", w.Pool, w.Min, w.Max, strings.Join(w.trace, "\n"))
+	}
 }
 
 func (h *history) each(do func(*world)) {
@@ -101,7 +123,8 @@ func (h *history) run(d time.Duration) {
 // endFaults ends the faults of the cloud, the pool and the processes. A hung machine stays broken.
 func (h *history) endFaults() {
 	h.each(func(w *world) {
-		w.faults, w.listEmpty, w.pods, w.outage = 0, false, nil, time.Time{}
+		w.log("the faults end")
+		w.faults, w.crashes, w.listEmpty, w.pods, w.outage = 0, 0, false, nil, time.Time{}
 		for _, m := range w.vms {
 			m.protected, m.volume = false, false
 		}
@@ -109,7 +132,8 @@ func (h *history) endFaults() {
 }
 
 // checkPodsAreServed runs without an administrator. Once the backoffs have passed, pods may wait only for a pool that is full. Such a
-// pool cannot start a probe, so it gets the limit of a pause. After that, an alert names each machine that does not work.
+// pool cannot start a probe, so it gets the limit of a pause. After that, each machine that does not work is gone, or an alert names what
+// an administrator must do about it.
 func (h *history) checkPodsAreServed(t *testing.T) {
 	await := func(what string, is func(*world) bool) {
 		h.runUntil(is)
@@ -120,17 +144,28 @@ func (h *history) checkPodsAreServed(t *testing.T) {
 		})
 	}
 	await("has room, but leaves pods Pending", func(w *world) bool { return len(w.podsOn("")) == 0 || len(w.last.State.Machines) >= w.Max })
-	served := func(w *world) bool { return len(w.podsOn("")) == 0 || w.accountedFor() >= w.Max }
-	h.runUntil(served)
+	proven := func(w *world) bool { return !slices.ContainsFunc(w.alive(), w.awaitsDeletion) }
+	h.runUntil(proven)
 	if slices.ContainsFunc(h.pools, func(w *world) bool { return w.last.State.Pause.Cause != "" && len(w.last.State.Machines) >= w.Max }) {
-		const gap = maxGap * 3 / 4
-		for range state.MaxPause / gap {
-			h.now = h.now.Add(gap)
-			h.each(func(w *world) { w.advance(gap) })
-			h.run(Period)
-		}
+		pods := h.pods
+		h.pods = nil // the steps are faster without them
+		h.run(gate.MaxPause)
+		h.pods = h.pools[0].addPods(len(pods), "3")
 	}
+	await("keeps a dead machine that needs no administrator", proven)
+	served := func(w *world) bool { return len(w.podsOn("")) == 0 || w.accountedFor() >= w.Max }
 	await("keeps failed machines without an alert while pods are Pending", served)
+}
+
+// isStillDisturbed reports whether a machine has a fault that will end by itself.
+func (w *world) isStillDisturbed(m *vm) bool {
+	returns := w.now.Before(m.offline) && m.offline.Sub(w.now) < time.Hour
+	return returns || w.now.Before(m.claimLost) || w.unlisted(m)
+}
+
+func (w *world) awaitsDeletion(name string) bool {
+	cause := w.last.Stranded[name]
+	return !w.works(w.vms[name]) && (cause == "" || cause == gate.Unproven)
 }
 
 // accountedFor counts the machines that work or that an alert names.
@@ -170,17 +205,17 @@ func (w *world) checkNothingRemains() {
 	}
 }
 
-// checkRestoredCopy restores the last backup into a second cluster, which may only complete the deletions that the backup records.
+// checkRestoredCopy restores the last backup into a second cluster, which may delete no machine.
 func (w *world) checkRestoredCopy() {
-	var recorded state.State
-	_ = json.Unmarshal(w.backup.state, &recorded) // the backup may be empty
 	c := w.restoredCopy(w.backup.state, w.backup.machines)
 	c.Max, c.Min = 0, 0
 	c.advance(recentTime)
 	c.restart()
-	c.run(c.JoinTimeout + c.IdleTime)
+	if len(c.vms) > 0 {
+		c.run(c.JoinTimeout + c.IdleTime)
+	}
 	for _, name := range w.alive() {
-		if !slices.Contains(c.alive(), name) && recorded.Machines[name].Phase != state.Deleting {
+		if !slices.Contains(c.alive(), name) {
 			w.t.Fatalf("a restored copy has deleted machine %s\n%s", name, c.stored)
 		}
 	}
@@ -188,125 +223,119 @@ func (w *world) checkRestoredCopy() {
 
 var histories = flag.Uint64("histories", 60, "number of random histories")
 
-// disturb causes at most one event.
-func (w *world) disturb() {
-	m, name := &vm{}, ""
-	if alive := w.alive(); len(alive) > 0 {
-		name = alive[w.random.IntN(len(alive))]
-		m = w.vms[name]
-	}
+// disturb causes at most one event. No event excludes another.
+func (h *history) disturb(w *world) {
 	event := w.random.IntN(50)
-	w.disturbPool(event)
-	w.disturbMachine(event, name, m)
-	if w.listEmpty || m.protected {
-		m.claimLost = time.Time{}
+	if h.events>>event&1 == 0 {
+		return
+	}
+	if what := w.disturbPool(event); what != "" {
+		w.log(what)
+	}
+	if alive := w.alive(); len(alive) > 0 {
+		name := alive[w.random.IntN(len(alive))]
+		if what := w.disturbMachine(event, name); what != "" {
+			w.log("machine " + name + " " + what)
+		}
 	}
 }
 
-func (w *world) disturbPool(event int) {
+// disturbPool returns what has happened, or "".
+func (w *world) disturbPool(event int) string {
 	switch event {
 	case 0, 1, 2:
 		w.addPods(1+w.random.IntN(3), fmt.Sprint(1+w.random.IntN(5)))
+		return "pods are created"
 	case 3, 4:
 		w.pods = w.pods[w.random.IntN(len(w.pods)+1):]
+		return "some pods end"
 	case 5:
 		w.pods = nil
+		return "all pods end"
 	case 10:
-		w.toggleEmptyList()
+		w.listEmpty = !w.listEmpty && w.random.IntN(2) == 0
+		return fmt.Sprint("the list is empty: ", w.listEmpty)
 	case 12, 13:
 		w.loseState(w.random.IntN(2) == 0)
 	case 14: // the driver or the API server hangs
 		w.advance(w.within(3 * time.Minute).Sub(w.now))
+		return "a stall ends"
 	case 16:
-		w.startOutage()
+		w.outage = w.within(15 * time.Minute)
+		return "the endpoint is down until " + w.outage.Format(time.TimeOnly)
 	case 18:
 		w.backup = backup{w.stored, w.alive()}
+		return "the state is saved"
 	case 19:
 		w.restore()
+	case 25:
+		w.restart()
 	}
+	return ""
 }
 
-func (w *world) disturbMachine(event int, name string, m *vm) {
-	switch event {
-	case 6: // a spot machine is reclaimed
+// disturbMachine returns what has happened, or "".
+func (w *world) disturbMachine(event int, name string) string {
+	switch m := w.vms[name]; {
+	case event == 6:
 		w.destroy(m)
-	case 7:
-		if kept := m.volume || m.protected; m.node && (!kept || !w.listEmpty) {
-			w.clearSlot(name) // an administrator revokes the host
-		}
-	case 8:
+		return "is reclaimed"
+	case event == 9:
+		m.offline, m.overdue = w.within(4*time.Minute), false
+		return "is disconnected until " + m.offline.Format(time.TimeOnly)
+	case event == 17:
+		m.omitted = w.within(90 * time.Second)
+		return "is omitted until " + m.omitted.Format(time.TimeOnly)
+	case event == 8:
 		m.claimLost = w.within(2 * w.JoinTimeout)
-	case 9:
-		w.disconnect(m)
+		return "loses its claim until " + m.claimLost.Format(time.TimeOnly)
+	case m.node:
+		return w.disturbNode(event, name)
+	}
+	return ""
+}
+
+func (w *world) disturbNode(event int, name string) string {
+	switch m := w.vms[name]; event {
+	case 7:
+		w.clearSlot(name)
+		return "is revoked"
 	case 11:
-		m.protected = m.node && !m.cordoned && !w.now.Before(m.claimLost) && len(w.podsOn(name)) > 0
+		m.protected = !m.protected
+		return fmt.Sprint("has the annotation: ", m.protected)
 	case 15:
-		m.hung = m.node && w.random.IntN(2) == 0
-	case 17:
-		w.omit(name, m)
+		m.hung = w.random.IntN(2) == 0
+		return fmt.Sprint("hangs: ", m.hung)
 	case 20, 21, 22:
-		w.bindVolume(name, m)
+		m.volume = m.volume || w.works(m) && len(w.podsOn(name)) > 0
+		return fmt.Sprint("has a volume: ", m.volume)
 	case 23:
 		m.volume = false
+		return "has no volume"
 	case 24:
-		w.freeze(m)
+		m.offline, m.overdue = w.now.Add(forever), w.random.IntN(2) == 0
+		return fmt.Sprint("freezes, and is overdue: ", m.overdue)
 	}
+	return ""
 }
 
-// disconnect and toggleEmptyList exclude each other: while the list lies, a disconnected host looks like a vanished one.
-// So does a revoked host whose machine is kept.
-func (w *world) disconnect(m *vm) {
-	if !w.listEmpty && !w.now.Before(m.visible) {
-		m.offline = w.within(4 * time.Minute)
-	}
-}
-
-// freeze stops a machine for good, while the cloud still lists it.
-func (w *world) freeze(m *vm) {
-	if m.node && !w.listEmpty && !w.now.Before(m.visible) {
-		m.offline, m.overdue = w.now.Add(1000*time.Hour), len(w.pods)%2 == 0
-	}
-}
-
-// bindVolume lets a pod write to a local volume, on a machine whose Node the autoscaler knows.
-func (w *world) bindVolume(name string, m *vm) {
-	known := !w.now.Before(m.claimLost) && bytes.Contains(w.stored, []byte(`"node":`+strconv.Quote(name)))
-	if known && w.works(m) && len(w.podsOn(name)) > 0 {
-		m.volume = true
-	}
-}
-
-func (w *world) startOutage() {
-	if !w.listEmpty && w.random.IntN(2) == 0 && !w.anyVM(func(m *vm) bool { return w.now.Before(m.visible) }) {
-		w.outage = w.within(15 * time.Minute)
-	}
-}
-
-// omit makes the list lack a machine briefly, whether its host is connected or not. Omissions in quick succession would be a long one,
-// and a machine without a record might have no trace at all.
-func (w *world) omit(name string, m *vm) {
-	recorded := bytes.Contains(w.stored, []byte(strconv.Quote(name)))
-	if recorded && !w.listEmpty && w.now.Sub(m.omitted) > vanishTime+time.Minute && w.now.Sub(m.visible) > vanishTime {
-		m.omitted = w.within(90 * time.Second)
-	}
-}
-
-// restore puts an older state back, under the same condition as loseState.
+// restore puts an older state back.
 func (w *world) restore() {
-	if !w.listEmpty && !w.anyVM(func(m *vm) bool { return w.unlisted(m) && !m.token }) {
-		w.stored = w.backup.state
-		w.restart()
-		w.step()
+	w.log("the state is restored")
+	w.stored = w.backup.state
+	w.restart()
+	w.stepWithLostRecords()
+}
+
+// stepWithLostRecords marks the machines that have lost their record. Each is untraceable until an observation names it.
+func (w *world) stepWithLostRecords() {
+	for name, m := range w.vms {
+		m.untraceable = !bytes.Contains(w.stored, []byte(strconv.Quote(name)+":{"))
 	}
+	w.step()
 }
 
 func (w *world) unlisted(m *vm) bool { return w.now.Before(m.visible) || w.now.Before(m.omitted) }
-
-func (w *world) toggleEmptyList() {
-	w.listEmpty = !w.listEmpty && !w.now.Before(w.outage) && !w.anyVM(func(m *vm) bool {
-		return w.now.Before(m.offline) || w.now.Before(m.claimLost) || m.used && !m.node
-	})
-}
 
 func (w *world) anyVM(is func(*vm) bool) bool {
 	return slices.ContainsFunc(w.alive(), func(name string) bool { return is(w.vms[name]) })
@@ -315,7 +344,7 @@ func (w *world) anyVM(is func(*vm) bool) bool {
 // followAlerts does what the reasons of stranded machines request of an administrator.
 func (w *world) followAlerts() {
 	for name, cause := range w.last.Stranded {
-		if m := w.vms[name]; (cause == strandedUnverified || cause == strandedNotReady) && m != nil && !m.node {
+		if m := w.vms[name]; (cause == gate.Unverified || cause == gate.NotReady) && m != nil && !m.node {
 			w.destroy(m)
 		}
 	}
@@ -327,17 +356,12 @@ func (w *world) followAlerts() {
 	}
 }
 
-// loseState empties the ConfigMap, and with tokens the Secret too. A machine that then has no trace at all cannot be counted, so the
-// state is only lost while the list shows every machine that has no token.
+// loseState empties the ConfigMap, and with tokens the Secret too.
 func (w *world) loseState(tokens bool) {
-	if w.listEmpty || w.anyVM(func(m *vm) bool { return w.unlisted(m) && (tokens || !m.token) }) {
-		return
-	}
-	if tokens {
-		for _, m := range w.vms {
-			m.token = false
-		}
+	w.log(fmt.Sprint("the state is lost, with the tokens: ", tokens))
+	for _, m := range w.vms {
+		m.token = m.token && !tokens
 	}
 	w.stored = nil
-	w.step()
+	w.stepWithLostRecords()
 }

@@ -8,6 +8,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/util/conditions"
@@ -23,10 +24,11 @@ type launcher struct {
 }
 
 // start plans the creation of a machine, and returns its record. The caller must not exceed the number that allowance returns.
-func (l *launcher) start(why string) *poolMachine {
+func (l *launcher) start(why string) *gate.Machine {
 	name := l.in.NewNames[len(l.plan.Create)]
 	m := l.machines.add(name, state.NewMachine(l.in.Now, l.in.DriverTimeout))
-	l.verifier.verify(name)
+	m.Verified = l.in.Now
+	m.Obstacle.Why = "it is being created"
 	l.plan.Create = append(l.plan.Create, name)
 	l.plan.Next = ShortPeriod
 	l.plan.notify(v1.EventTypeNormal, "ScaleUp", "Creating machine %s for %s", name, why)
@@ -59,16 +61,16 @@ func (l *launcher) allowance() (allowed int, limit string) {
 }
 
 // starting reports whether a machine that the autoscaler has created may still become Ready for the first time.
-func (l *launcher) starting(m *poolMachine) bool {
-	return m.Phase == state.Running && m.Ready.IsZero() && !m.Adopted && !l.in.lasted(m.Created, l.in.JoinTimeout)
+func (l *launcher) starting(m *gate.Machine) bool {
+	return m.Phase == state.Running && m.IsNew() && !l.in.lasted(m.Created, l.in.JoinTimeout)
 }
 
 // joinedOutdated reports whether the host of a machine that the autoscaler has created has been outdated from the start.
-func (l *launcher) joinedOutdated(m *poolMachine) bool {
-	if m.Adopted || !m.view.outdated() {
+func (l *launcher) joinedOutdated(m *gate.Machine) bool {
+	if m.Adopted || !m.View.Outdated() {
 		return false
 	}
-	since := conditions.OfNode(m.view.Node, diagnostics.ConditionHostOutdated).LastTransitionTime
+	since := conditions.OfNode(m.View.Node, diagnostics.ConditionHostOutdated).LastTransitionTime
 	return since.Sub(m.Created) < l.in.JoinTimeout
 }
 
@@ -81,16 +83,14 @@ func (l *launcher) keepMinimum(allowed int) {
 
 // countsTowardMinimum reports whether a machine counts toward the pool's minimum size. It excludes machines that are being deleted,
 // outdated or leaving, and those that have been NotReady for IdleTime but may not be deleted.
-func (l *launcher) countsTowardMinimum(m *poolMachine) bool {
-	lost := (m.Protected() || l.verifier.unverified(m)) && l.in.lasted(m.NotReady, max(l.in.IdleTime, noticeTime))
-	return m.Phase != state.Deleting && !m.view.outdated() && !m.view.leaving() && !lost
+func (l *launcher) countsTowardMinimum(m *gate.Machine) bool {
+	lost := (m.Protected() || !m.Owned()) && m.FailedFor(max(l.in.IdleTime, gate.NoticeTime))
+	return m.Phase != state.Deleting && !m.View.Outdated() && !m.View.Leaving() && !lost
 }
 
 // probe creates one test machine while scaling is paused for a suspected outage. If that machine becomes Ready, the pause ends.
 func (l *launcher) probe() {
-	p := l.plan.State.Pause
-	due := p.Recovered.IsZero() && l.in.lasted(p.Since, probeDelay)
-	if allowed, _ := l.allowance(); allowed > 0 && due && l.machines.count(l.starting) == 0 {
+	if allowed, _ := l.allowance(); allowed > 0 && l.outage.NeedsProbe && l.machines.count(l.starting) == 0 {
 		l.start("a test of the pool, most of whose hosts have failed")
 	}
 }

@@ -5,12 +5,12 @@ package decide
 
 import (
 	"bytes"
-	"encoding/json"
 	"maps"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
@@ -30,7 +30,7 @@ func (d *slowDriver) delay(w *world, o *Observation) {
 		maps.Copy(results, d.held)
 		maps.Copy(results, w.results)
 	}
-	if written, _ := json.Marshal(w.last.State); w.results == nil || !bytes.Equal(written, w.stored) {
+	if w.results == nil || !bytes.Equal(w.lastText, w.stored) {
 		d.last = Observation{}
 	}
 	period := time.Minute
@@ -55,7 +55,11 @@ func (d *slowDriver) checkPlan(w *world, p Plan) {
 	for name := range d.held {
 		_, recorded := p.State.Machines[name]
 		_, wasRecorded := d.last.State.Machines[name]
-		if wasRecorded && !recorded || slices.Contains(slices.Concat(p.Remove, p.Fence, p.Free), name) {
+		concerns := func(permit gate.Permit) bool {
+			freed, _ := permit.Frees()
+			return freed == name || permit.Deletes() == name
+		}
+		if wasRecorded && !recorded || slices.ContainsFunc(p.Permits, concerns) {
 			w.t.Fatalf("%s: machine %s has a call in flight, but the plan is %+v", w.now, name, p)
 		}
 	}
@@ -81,13 +85,13 @@ func TestOneOldListProvesNoMachineVanished(t *testing.T) {
 	w.run(time.Minute)
 	w.slow.hangs = true
 	w.run(2 * vanishTime)
-	if record := w.last.State.Machines[name]; record.Missing.IsZero() || record.Phase != state.Running || !w.last.AwaitsList {
+	if record := w.last.State.Machines[name]; record.Phase != state.Running || !w.last.AwaitsList {
 		t.Fatalf("without a new list, the record is %+v, and AwaitsList is %t", record, w.last.AwaitsList)
 	}
 	w.slow.hangs = false
-	w.step()
-	if record := w.last.State.Machines[name]; record.Phase != state.Deleting {
-		t.Errorf("with a new list, the record is %+v", record)
+	w.run(vanishTime + time.Minute)
+	if w.vms[name].node {
+		t.Errorf("with new lists, the machine keeps its Node\n%s", w.stored)
 	}
 }
 
@@ -97,9 +101,14 @@ func TestOneOldListIsNotIncompleteForMinutes(t *testing.T) {
 	w.vms[name].omitted = w.now.Add(time.Hour)
 	w.run(time.Minute + Period)
 	w.slow.hangs = true
-	w.run(2 * noticeTime)
-	if record := w.last.State.Machines[name]; record.Missing.IsZero() || record.Unlisted {
+	w.run(2 * gate.NoticeTime)
+	if record := w.last.State.Machines[name]; record.Unlisted {
 		t.Errorf("without a new list, the record is %+v", record)
+	}
+	w.slow.hangs = false
+	w.run(gate.NoticeTime + time.Minute)
+	if record := w.last.State.Machines[name]; !record.Unlisted {
+		t.Errorf("with new lists, the record is %+v", record)
 	}
 }
 
@@ -113,13 +122,13 @@ func TestOneOldListProvesNoMachineStopped(t *testing.T) {
 	w.run(time.Minute)
 	w.slow.hangs = true
 	w.run(3 * stoppedTime)
-	if record := w.last.State.Machines[name]; record.Stopped.IsZero() || record.Phase != state.Running {
+	if record := w.last.State.Machines[name]; record.Phase != state.Running {
 		t.Fatalf("without a new list, the record is %+v", record)
 	}
 	w.slow.hangs = false
-	w.step()
-	if record := w.last.State.Machines[name]; record.Phase == state.Running {
-		t.Errorf("with a new list, the record is %+v", record)
+	w.run(stoppedTime + 2*time.Minute)
+	if w.destroyed != 1 {
+		t.Errorf("with new lists, %d machines were deleted\n%s", w.destroyed, w.stored)
 	}
 }
 

@@ -32,7 +32,7 @@ type Offer struct {
 	Declined []PodKey `json:"declined,omitempty"`
 	// DeclinesRest means that the pool declines every pod that is not in Starting. It replaces Declined if that list would be too long.
 	DeclinesRest bool `json:"declinesRest,omitempty"`
-	// Short has, sorted, some of the pods that the pool declines only because it is full or failing. Release 0.10 omits it.
+	// Short has, sorted, some of the pods that the pool declines only because it is full or failing.
 	Short []PodKey `json:"short,omitempty"`
 }
 

@@ -13,6 +13,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 )
@@ -47,7 +48,7 @@ func TestOutdatedMachineIsKeptAndNamed(t *testing.T) {
 			if m := w.vms[machine]; w.destroyed > 0 || !m.node || m.cordoned || w.last.State.Pause.Cause != "" {
 				t.Errorf("the machine is %+v\n%s", m, w.stored)
 			}
-			if got := w.last.Stranded[machine]; got != strandedOutdated {
+			if got := w.last.Stranded[machine]; got != gate.HostOutdated {
 				t.Errorf("the alert has the cause %q", got)
 			}
 			w.expectReason(machine, "too old")

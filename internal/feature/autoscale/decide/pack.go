@@ -13,6 +13,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 )
 
 // candidate is a pending pod that may get a machine.
@@ -42,7 +43,7 @@ type packer struct {
 	limit   string
 	// bins names the nodes onto which Pending pods are packed: those of idle, booting and planned machines. binMachines holds those machines.
 	bins        []string
-	binMachines []*poolMachine
+	binMachines []*gate.Machine
 	// others names the nodes that are not packing targets, because the scheduler has already rejected them for the Pending pods.
 	others []string
 	needed map[string]bool
@@ -78,19 +79,19 @@ func (p *packer) pack(candidates []candidate) (needed map[string]bool) {
 // findBins adds the booting machines to the simulation, and removes the autoscaler's cordon from the idle ones.
 func (p *packer) findBins(candidates []candidate) {
 	// During a possible outage, no pod waits for a machine that has yet to connect, so that the next pool takes over.
-	outage := creationObstacle(p.plan.State.Pause, p.in.Now) != ""
-	var idle, booting []*poolMachine
+	outage := p.creationObstacle() != ""
+	var idle, booting []*gate.Machine
 	for _, m := range p.machines.all {
 		switch {
-		case p.machines.usable(m) && !m.view.busy():
+		case p.machines.usable(m) && !m.View.Busy():
 			idle = append(idle, m)
-		case p.machines.boots(m) && (!outage || m.view.connected()):
+		case p.machines.boots(m) && (!outage || m.View.Works()):
 			booting = append(booting, m)
 		}
 	}
 	isBin := map[string]bool{}
 	for _, m := range slices.Concat(idle, booting) {
-		if node := m.view.Node; node != nil {
+		if node := m.View.Node; node != nil {
 			isBin[node.Name] = true
 		}
 	}
@@ -103,15 +104,15 @@ func (p *packer) findBins(candidates []candidate) {
 		candidates[i].blocked = dependsOnOthers(c.pod) && p.sim.FirstFit(c.pod, p.others) < 0
 	}
 	for _, m := range idle {
-		p.addBin(m, uncordoned(m.view.Node), m.view.Pods)
+		p.addBin(m, uncordoned(m.View.Node), m.View.Pods)
 	}
 	for _, m := range booting {
-		node, pods := p.shape.expected(m.name, m.view)
+		node, pods := p.shape.expected(m.Name, m.View)
 		p.addBin(m, node, pods)
 	}
 }
 
-func (p *packer) addBin(m *poolMachine, node *v1.Node, pods []*v1.Pod) {
+func (p *packer) addBin(m *gate.Machine, node *v1.Node, pods []*v1.Pod) {
 	p.sim.AddNode(node, pods...)
 	p.bins = append(p.bins, node.Name)
 	p.binMachines = append(p.binMachines, m)
@@ -148,7 +149,7 @@ func (p *packer) place(c candidate) (why string) {
 		return p.limit + p.idleTaint(c.pod)
 	case p.mayStart(c):
 		m := p.launcher.start("pod " + PodName(c.pod))
-		p.addBin(m, shape.Node(m.name), shape.daemons)
+		p.addBin(m, shape.Node(m.Name), shape.daemons)
 		p.use(len(p.bins)-1, c.pod)
 	default:
 		p.waiting = append(p.waiting, c)
@@ -206,9 +207,9 @@ func (p *packer) mayStart(c candidate) bool {
 func (p *packer) use(bin int, pod *v1.Pod) {
 	p.sim.Place(pod, p.bins[bin])
 	m := p.binMachines[bin]
-	p.needed[m.name] = true
+	p.needed[m.Name] = true
 	if !m.Settled {
-		message := "Pool " + p.in.Pool + " starts machine " + m.name + " for this pod"
+		message := "Pool " + p.in.Pool + " starts machine " + m.Name + " for this pod"
 		p.plan.Verdicts = append(p.plan.Verdicts, Verdict{Pod: pod, Starting: true, Message: message})
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
@@ -107,7 +108,7 @@ func TestPauseOfAFullPoolEndsAtItsLimitOrWithARevocation(t *testing.T) {
 		remedy func(*world)
 		after  time.Duration
 	}{
-		"limit":      {func(*world) {}, state.MaxPause},
+		"limit":      {func(*world) {}, gate.MaxPause},
 		"revocation": {func(w *world) { w.clearSlot(w.alive()[0]) }, 5 * time.Minute},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -171,7 +172,7 @@ func TestMachineWithAHungRuntimeIsDeleted(t *testing.T) {
 			if w.destroyed != c.deletes {
 				t.Fatalf("%d machines were deleted, want %d\n%s", w.destroyed, c.deletes, w.stored)
 			}
-			if named := w.last.Stranded[first] == strandedNotReady || w.last.State.Pause.Cause == state.NodesNotReady; named != (c.deletes == 0) {
+			if named := w.last.Stranded[first] == gate.NotReady || w.last.State.Pause.Cause == state.NodesNotReady; named != (c.deletes == 0) {
 				t.Errorf("stranded = %v and pause = %+v after %d deletions", w.last.Stranded, w.last.State.Pause, w.destroyed)
 			}
 		})
@@ -187,7 +188,7 @@ func TestMachineThatARolloutHasBrokenIsKept(t *testing.T) {
 			m.offline = w.now.Add(24 * time.Hour)
 		}
 		w.run(time.Hour)
-		if w.destroyed > 0 || w.last.Stranded[name] != strandedRollout {
+		if w.destroyed > 0 || w.last.Stranded[name] != gate.RolloutBlocked {
 			t.Errorf("connected = %t: %d machines were deleted, and stranded = %v", connected, w.destroyed, w.last.Stranded)
 		}
 	}
@@ -214,7 +215,7 @@ func TestMachineThatIsNeverListedIsDeletedByName(t *testing.T) {
 			w.run(2 * w.JoinTimeout)
 			// A machine that evidently existed stays in the record, because a driver's delete may miss what its list misses.
 			w.expect("after the timeout", 0, 0)
-			if (w.last.Stranded[machine] == strandedUnlisted) != joins {
+			if (w.last.Stranded[machine] == gate.Unlisted) != joins {
 				t.Errorf("stranded = %v", w.last.Stranded)
 			}
 		})
@@ -225,7 +226,7 @@ func TestMachineThatIsNeverListedIsDeletedByName(t *testing.T) {
 func (w *world) restoredCopy(backup []byte, inBackup []string) *world {
 	c := newWorld(w.t, 2)
 	c.Policy, c.now, c.stored, c.evicts, c.serial = w.Policy, w.now, backup, true, w.serial+1_000_000
-	c.verification, c.outage = Verification{Since: c.now}, c.now.Add(1000*time.Hour)
+	c.memory, c.outage = gate.Memory{Since: c.now}, c.now.Add(1000*time.Hour)
 	for _, name := range w.alive() {
 		m := *w.vms[name]
 		m.boots, m.terminating, m.foreign = time.Time{}, nil, true
@@ -258,12 +259,12 @@ func TestRestoredCopyDeletesNoMachineOfTheOriginal(t *testing.T) {
 			w.addPods(3, "3")
 			w.run(time.Hour)
 			c := w.restoredCopy(backup, inBackup)
-			c.run(2 * state.MaxPause)
+			c.run(2 * gate.MaxPause)
 			if len(c.alive()) == 0 {
 				t.Fatal("the copy has no machine")
 			}
 			for _, name := range c.alive() {
-				if c.last.Stranded[name] != strandedUnverified {
+				if c.last.Stranded[name] != gate.Unverified {
 					t.Errorf("no alert names machine %s: %v", name, c.last.Stranded)
 				}
 			}
@@ -283,9 +284,9 @@ func TestHostThatJoinsARestoredCopyVerifiesNoOtherMachine(t *testing.T) {
 	c.addPods(2, "3")
 	c.run(time.Minute)
 	c.clearSlot(inBackup[1])
-	c.run(state.MaxPause + time.Hour)
+	c.run(gate.MaxPause + time.Hour)
 	for _, name := range w.alive() {
-		if name != inBackup[0] && c.last.Stranded[name] != strandedUnverified {
+		if name != inBackup[0] && c.last.Stranded[name] != gate.Unverified {
 			t.Errorf("the original's machine %s is deleted, or no alert names it\n%s", name, c.stored)
 		}
 	}
@@ -343,7 +344,7 @@ func TestWorkingHostEndsThePauseOfAFullPool(t *testing.T) {
 func TestFailedProbesExtendThePause(t *testing.T) {
 	w, machines := fleetWorld(t, 1)
 	w.outage = w.now.Add(24 * time.Hour)
-	w.run(state.MaxPause + time.Hour)
+	w.run(gate.MaxPause + time.Hour)
 	if !machines[0].gone.IsZero() {
 		t.Error("the working machine is deleted")
 	}
@@ -373,12 +374,12 @@ func TestRestoredNodeThatStillLooksReadyIsNotDrained(t *testing.T) {
 	w.run(time.Hour)
 	w.Min = 0
 	o := w.observe()
-	o.Verification = Verification{Since: w.now.Add(time.Hour)}
-	o.Now = o.Verification.Since.Add(noticeTime - Period)
-	if p := Scaling(w.Policy, o); len(p.Cordon)+len(p.Remove) > 0 {
-		t.Errorf("cordon = %v and remove = %v before any host has connected", p.Cordon, p.Remove)
+	o.Memory = gate.Memory{Since: w.now.Add(time.Hour)}
+	o.Now = o.Memory.Since.Add(gate.NoticeTime - Period)
+	if p := Scaling(w.Policy, o); len(p.Cordon)+len(p.Permits) > 0 {
+		t.Errorf("cordon = %v and remove = %v before any host has connected", p.Cordon, deleted(p))
 	}
-	o.Now = o.Verification.Since.Add(noticeTime)
+	o.Now = o.Memory.Since.Add(gate.NoticeTime)
 	if p := Scaling(w.Policy, o); len(p.Cordon) != 1 {
 		t.Errorf("cordon = %v, although the Node has stayed Ready", p.Cordon)
 	}
@@ -421,9 +422,9 @@ func TestStatusExplainsWhyAMachineIsKept(t *testing.T) {
 
 func TestUnobservedTimeDoesNotCountTowardThePause(t *testing.T) {
 	for name, gap := range map[string]func(*world){
-		"the clock steps forward": func(w *world) { w.advance(2 * state.MaxPause) },
+		"the clock steps forward": func(w *world) { w.advance(2 * gate.MaxPause) },
 		"the autoscaler is down": func(w *world) {
-			w.advance(2 * state.MaxPause)
+			w.advance(2 * gate.MaxPause)
 			w.restart()
 		},
 	} {
@@ -431,11 +432,11 @@ func TestUnobservedTimeDoesNotCountTowardThePause(t *testing.T) {
 			w, machines := fleetWorld(t, 2)
 			w.Max = 2
 			for _, m := range machines {
-				m.offline = w.now.Add(10 * state.MaxPause)
+				m.offline = w.now.Add(10 * gate.MaxPause)
 			}
 			w.run(time.Hour)
 			gap(w)
-			w.run(state.MaxPause - time.Hour - 5*time.Minute)
+			w.run(gate.MaxPause - 5*time.Minute)
 			w.expectCalls("during the pause", 2, 0)
 			w.run(15 * time.Minute)
 			w.expectCalls("after the pause", 4, 2)
@@ -443,15 +444,42 @@ func TestUnobservedTimeDoesNotCountTowardThePause(t *testing.T) {
 	}
 }
 
-func TestPauseEndsAlthoughTheAutoscalerKeepsRestarting(t *testing.T) {
-	w, machines := fleetWorld(t, 1)
-	w.Max, machines[0].offline = 1, w.now.Add(10*state.MaxPause)
-	for end := w.now.Add(state.MaxPause + 15*time.Minute); w.now.Before(end); {
-		w.run(time.Minute)
-		w.advance(5 * time.Minute)
-		w.restart()
+func TestAlertNamesAMachineThatACrashLoopKeeps(t *testing.T) {
+	for name, fail := range map[string]func(*world, *vm){
+		"it is absent":   func(w *world, m *vm) { m.offline = w.now.Add(forever) },
+		"it hangs":       func(_ *world, m *vm) { m.hung = true },
+		"it is gone":     (*world).destroy,
+		"all are absent": func(w *world, _ *vm) { w.outage = w.now.Add(forever) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, machines := fleetWorld(t, 2)
+			w.Max = 2
+			machine := w.alive()[0]
+			fail(w, machines[0])
+			for end := w.now.Add(gate.MaxPause + time.Hour); w.now.Before(end); {
+				w.advance(5 * time.Minute)
+				w.restart()
+				w.run(time.Minute)
+				if w.last.Stranded[machine] == "" || w.deletes > 0 {
+					t.Fatalf("stranded = %v after %d calls of delete\n%s", w.last.Stranded, w.deletes, w.stored)
+				}
+			}
+		})
 	}
-	if w.destroyed != 1 {
-		t.Errorf("%d machines were deleted, want 1\n%s", w.destroyed, w.stored)
+}
+
+func TestFaultyMachineIsDeletedOnlyWithAWitness(t *testing.T) {
+	for _, outage := range []time.Duration{0, time.Hour} {
+		w, machines := fleetWorld(t, 1)
+		w.evicts = false
+		w.places = func(*v1.Pod, []*v1.Pod) bool { return false }
+		machines[0].offline = w.now.Add(forever)
+		w.run(30 * time.Minute)
+		w.expectCalls("after the probe", 2, 1)
+
+		w.pods, w.outage = nil, w.now.Add(outage)
+		w.run(outage) // the world checks that the machine stays
+		w.run(maxCreateBackoff + 2*w.JoinTimeout)
+		w.expect("after a further probe", 0, 0)
 	}
 }

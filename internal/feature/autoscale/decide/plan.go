@@ -9,24 +9,21 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
 // Plan is the output of a decision. Its effects may be executed only after its state has been stored.
 type Plan struct {
-	State        state.State
-	Verification Verification
-	// Create and Remove name the machines to create and to remove. A removal revokes the join token, frees the pool
-	// slots and then calls the driver's delete.
-	Create, Remove []string
-	// Fence names the machines that the driver deletes while they keep their slots.
-	Fence []string
-	// Free names the machines that lose their join token and pool slot, but are not deleted. Reuse holds the slots that were reserved for
-	// a local volume, and are now opened to the next host.
-	Free  []string
+	State  state.State
+	Memory gate.Memory
+	// Create names the machines to create, and Permits has the slots to free and the machines to delete.
+	Create  []string
+	Permits []gate.Permit
+	// Reuse holds the slots that were reserved for a local volume, and are now opened to the next host.
 	Reuse []int
 	// Protections holds the claims whose slots get a new record of their machine.
-	Protections []Claim
+	Protections []gate.Claim
 	// Replicas is the new count of the StatefulSet, or 0. Park holds the slots to park. Stalled is true if the pod of the slot
 	// State.Slots.Starting is overdue.
 	Replicas int
@@ -52,7 +49,7 @@ type Plan struct {
 	// AwaitsList is true if a decision depends on a newer list.
 	AwaitsList bool
 	// Stranded holds the unused machines that stay until an administrator acts, with the cause.
-	Stranded map[string]StrandCause
+	Stranded map[string]gate.Cause
 	// JoinFailures counts the machines that are deleted because they never joined. ListErrors is 1 if the driver's list is incomplete.
 	JoinFailures, ListErrors int
 }

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	"github.com/tombolo-dev/tombolo/internal/feature/protection"
 	"github.com/tombolo-dev/tombolo/internal/util/conditions"
@@ -35,18 +36,18 @@ func (p Policy) KeepsMachine(pod *v1.Pod, now time.Time) bool {
 }
 
 // withWorkloads returns a copy of members in which each machine's field workloads lists the pods that prevent its scale-down.
-func (p Policy) withWorkloads(members map[string]Member, now time.Time) map[string]Member {
-	result := make(map[string]Member, len(members))
+func (p Policy) withWorkloads(members map[string]gate.Member, now time.Time) map[string]gate.Member {
+	result := make(map[string]gate.Member, len(members))
 	for name, view := range members {
-		view.workloads = slices.DeleteFunc(slices.Clone(view.Pods), func(pod *v1.Pod) bool { return !p.KeepsMachine(pod, now) })
+		view.Workloads = slices.DeleteFunc(slices.Clone(view.Pods), func(pod *v1.Pod) bool { return !p.KeepsMachine(pod, now) })
 		result[name] = view
 	}
 	return result
 }
 
 // nonExpendablePods returns the node's pods, except the unprotected workloads below the priority cutoff.
-func (m Member) nonExpendablePods() []*v1.Pod {
-	return append(slices.DeleteFunc(slices.Clone(m.Pods), drain.IsWorkload), m.workloads...)
+func nonExpendablePods(m gate.Member) []*v1.Pod {
+	return append(slices.DeleteFunc(slices.Clone(m.Pods), drain.IsWorkload), m.Workloads...)
 }
 
 func isTerminating(pod *v1.Pod) bool { return pod.DeletionTimestamp != nil }

@@ -12,6 +12,7 @@ import (
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
@@ -84,7 +85,7 @@ func (l localVolumes) persistentVolumeOf(pod *v1.Pod, v v1.Volume) string {
 }
 
 // on returns the PersistentVolumes with data on a machine: those pinned to its Node, and the local ones that its workloads mount writable.
-func (l localVolumes) on(view Member) []string {
+func (l localVolumes) on(view gate.Member) []string {
 	names := slices.Clone(l.byNode[view.NodeName])
 	for _, pod := range slices.Concat(view.Pods, view.Ended) {
 		for _, v := range protectedVolumes(pod) {
@@ -98,12 +99,12 @@ func (l localVolumes) on(view Member) []string {
 
 // changedProtections returns the claims whose slots do not state the machine's protection, with the value to record. The host needs that
 // record before it loses its link, so this must also work in a step in which the driver's list has failed.
-func changedProtections(d *decision) (changed []Claim) {
+func changedProtections(d *decision) (changed []gate.Claim) {
 	tracker := tracker{decision: d}
 	for _, stored := range d.machines.all {
 		m := *stored // such a step changes no record
 		tracker.trackProtection(&m)
-		for _, c := range m.view.Claims {
+		for _, c := range m.View.Claims {
 			record := poolstore.MachineRecord{Claim: c.ID, ProtectedBecause: m.Protection()}
 			if c.Machine != record || c.Absent && c.Protection != poolstore.Protected {
 				c.Machine = record

@@ -253,3 +253,15 @@ func TestFailedMachineIsKeptForAnAnnotationThatTheInformerLacks(t *testing.T) {
 		t.Errorf("the machine is not kept, after %d calls of delete\n%s", w.deletes, w.stored)
 	}
 }
+
+func TestAnnotationProtectsAMachineWhoseClaimIsLost(t *testing.T) {
+	w, machines := fleetWorld(t, 3)
+	name := w.alive()[0]
+	machines[0].claimLost = w.now.Add(forever)
+	w.run(time.Minute)
+	machines[0].protected = true
+	w.dropPodsOn(name)
+	w.run(time.Hour)
+	w.expectCalls("after the join timeout", 3, 0)
+	w.expectReason(name, annotationScaleDownDisabled)
+}

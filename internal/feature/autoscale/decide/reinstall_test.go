@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
@@ -54,12 +55,12 @@ func TestPoolThatIsPutBackKeepsTheMachinesOfAnotherCluster(t *testing.T) {
 			w.putBack(c.after)
 			w.run(time.Minute)
 			w.restart()
-			w.run(2 * state.MaxPause)
+			w.run(2 * gate.MaxPause)
 			w.expectCalls("after the pool was put back", 3, 0)
 			for _, name := range moved {
 				w.expectReason(name, "counts toward autoscale.max")
-				if cause := w.last.Stranded[name]; cause != strandedUnverified {
-					t.Errorf("machine %s is stranded with the cause %q, want %q", name, cause, strandedUnverified)
+				if cause := w.last.Stranded[name]; cause != gate.Unverified {
+					t.Errorf("machine %s is stranded with the cause %q, want %q", name, cause, gate.Unverified)
 				}
 			}
 		})

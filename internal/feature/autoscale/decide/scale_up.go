@@ -35,7 +35,7 @@ func (p *provisioner) scaleUp(pending []*v1.Pod) (needed map[string]bool) {
 	declined := slices.DeleteFunc(gangs.withoutWaiting(candidates, demand), func(c candidate) bool { return isStandIn(c.pod) })
 
 	allowed, limit := p.launcher.allowance()
-	if why := creationObstacle(p.plan.State.Pause, p.in.Now); why != "" {
+	if why := p.creationObstacle(); why != "" {
 		allowed = 0
 		limit = why
 	}
@@ -70,10 +70,10 @@ func (p *provisioner) settle() (settling map[string]bool) {
 	settling = map[string]bool{}
 	for _, m := range p.machines.all {
 		// A device plugin publishes its resources only some time after the node is Ready.
-		complete := p.in.Template.OfferedBy(m.view.Node) || p.in.lasted(m.Created, p.in.JoinTimeout)
+		complete := p.in.Template.OfferedBy(m.View.Node) || p.in.lasted(m.Created, p.in.JoinTimeout)
 		if !m.Settled && p.in.lasted(m.Ready, settleTime) && complete {
 			m.Settled = true
-			settling[m.name] = true
+			settling[m.Name] = true
 		}
 	}
 	return settling

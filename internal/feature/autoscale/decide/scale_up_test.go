@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/nodetemplate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
@@ -30,8 +31,8 @@ type scene struct {
 }
 
 func newScene(t testing.TB) *scene {
-	s := &scene{t: t, Policy: testPolicy(), o: Observation{Now: epoch, Listed: map[string]bool{}, Members: map[string]Member{}, FreeSlots: 1000}}
-	s.Max, s.IdleTime, s.o.Verification.Since = 10, 24*time.Hour, epoch.Add(-time.Hour)
+	s := &scene{t: t, Policy: testPolicy(), o: Observation{Now: epoch, Listed: map[string]bool{}, Members: map[string]gate.Member{}, FreeSlots: 1000}}
+	s.Max, s.IdleTime, s.o.Memory.Since = 10, 24*time.Hour, epoch.Add(-time.Hour)
 	return s
 }
 
@@ -59,9 +60,9 @@ func (s *scene) step(after time.Duration) []string {
 		s.o.NewNames = append(s.o.NewNames, fmt.Sprint(s.Pool, "-m", len(s.o.Members)+i))
 	}
 	s.last = Scaling(s.Policy, s.o)
-	s.o.State, s.o.Order.Own = s.last.State, s.last.Offer
+	s.o.State, s.o.Memory, s.o.Order.Own = s.last.State, s.last.Memory, s.last.Offer
 	for _, name := range s.last.Create {
-		s.o.Listed[name], s.o.Members[name] = true, Member{Token: true}
+		s.o.Listed[name], s.o.Members[name] = true, gate.Member{Token: true}
 	}
 	return s.last.Create
 }
@@ -93,7 +94,7 @@ func (s *scene) addNode(name string) *v1.Node {
 func (s *scene) join(machine string) *v1.Node {
 	node := s.addNode("node-" + machine)
 	s.o.Listed[machine] = true
-	s.o.Members[machine] = Member{Token: true, Used: true, Named: true, Claims: []Claim{{ID: machine}}, NodeName: node.Name, Node: node}
+	s.o.Members[machine] = gate.Member{Token: true, Used: true, Named: true, Claims: []gate.Claim{{ID: machine}}, NodeName: node.Name, Node: node, Fresh: true}
 	return node
 }
 
@@ -126,7 +127,7 @@ func (s *scene) empty() {
 	s.o.State.Machines, s.o.Cluster.Nodes, s.o.Cluster.Pods = nil, nil, nil
 	clear(s.o.Listed)
 	for name := range s.o.Members {
-		s.o.Members[name] = Member{}
+		s.o.Members[name] = gate.Member{}
 	}
 }
 
@@ -347,7 +348,7 @@ func BenchmarkDecideWithAffinity(b *testing.B) {
 			}
 			s.settle()
 			for i := range 500 {
-				s.o.Members[fmt.Sprint("booting-", i)] = Member{Token: true}
+				s.o.Members[fmt.Sprint("booting-", i)] = gate.Member{Token: true}
 			}
 			for range 5000 {
 				pod()

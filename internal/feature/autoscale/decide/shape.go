@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/nodetemplate"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
@@ -45,7 +46,7 @@ func newShape(t nodetemplate.Template, daemons []*v1.Pod) shape {
 
 // expected predicts a booting machine's Node and pods, without the expendable pods. The Node has at least the template's labels and
 // resources, so that a pod that does not fit the real Node gets a backoff instead of one more machine.
-func (s shape) expected(machine string, view Member) (*v1.Node, []*v1.Pod) {
+func (s shape) expected(machine string, view gate.Member) (*v1.Node, []*v1.Pod) {
 	node := s.Node(machine)
 	if view.Node != nil {
 		node = s.Node(view.Node.Name)
@@ -61,7 +62,7 @@ func (s shape) expected(machine string, view Member) (*v1.Node, []*v1.Pod) {
 			}
 		}
 	}
-	pods := view.nonExpendablePods()
+	pods := nonExpendablePods(view)
 	for _, daemon := range s.daemons {
 		if !slices.ContainsFunc(view.Pods, func(pod *v1.Pod) bool { return metav1.IsControlledBy(pod, daemon) }) {
 			pods = append(pods, daemon)

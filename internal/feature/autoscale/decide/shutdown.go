@@ -10,6 +10,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 )
@@ -36,10 +37,9 @@ type shutdownEvictor struct {
 }
 
 // shutDown takes one step of a machine's shutdown, and reports whether its removal must wait for pods.
-func (e shutdownEvictor) shutDown(m *poolMachine) (waiting bool) {
-	view := m.view
-	vanished := !m.Missing.IsZero() && !view.ready()
-	if view.Node == nil || view.Absent || vanished {
+func (e shutdownEvictor) shutDown(m *gate.Machine) (waiting bool) {
+	view := m.View
+	if view.Node == nil || view.Slot.Offline() || m.Omitted() {
 		return false
 	}
 	for m.Shutdown.Wave < drain.WaveNone && !e.continueWave(&m.Shutdown, view) {
@@ -56,7 +56,7 @@ func (e shutdownEvictor) shutDown(m *poolMachine) (waiting bool) {
 }
 
 // continueWave plans the evictions for the current group of pods, and reports whether the next group must still wait.
-func (e shutdownEvictor) continueWave(s *state.Shutdown, view Member) (waiting bool) {
+func (e shutdownEvictor) continueWave(s *state.Shutdown, view gate.Member) (waiting bool) {
 	first := s.Steps == 0
 	retrying := s.Steps < waveSteps
 	s.Steps = min(s.Steps+1, waveSteps)
@@ -94,9 +94,9 @@ func awaitGrace(s *state.Shutdown, pod *v1.Pod, end time.Time) {
 }
 
 // cancel resets the eviction progress of a machine that is not being deleted, and removes its ToBeDeletedByClusterAutoscaler taint.
-func (e shutdownEvictor) cancel(m *poolMachine) {
+func (e shutdownEvictor) cancel(m *gate.Machine) {
 	m.Shutdown = state.Shutdown{}
-	if node := m.view.Node; node != nil && slices.ContainsFunc(node.Spec.Taints, drain.IsToBeDeleted) {
+	if node := m.View.Node; node != nil && slices.ContainsFunc(node.Spec.Taints, drain.IsToBeDeleted) {
 		e.plan.Untaint = append(e.plan.Untaint, node)
 	}
 }

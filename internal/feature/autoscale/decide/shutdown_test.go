@@ -13,8 +13,10 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
 const (
@@ -25,8 +27,8 @@ const (
 // doomed is a machine in the phase deleting, with a node that terminates evicted pods.
 type doomed struct {
 	evictor shutdownEvictor
-	machine *poolMachine
-	view    Member
+	machine *gate.Machine
+	view    gate.Member
 	// denied rejects all evictions, stuck keeps pods from ending, and recreates replaces each pod that has ended.
 	denied, stuck, recreates bool
 	// evictions has the names of the evicted pods, one element for each step that evicted any.
@@ -37,14 +39,14 @@ func newDoomed(pods ...*v1.Pod) *doomed {
 	node := &v1.Node{Status: v1.NodeStatus{Conditions: []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue}}}}
 	return &doomed{
 		evictor: shutdownEvictor{now: epoch},
-		machine: &poolMachine{Phase: state.Deleting},
-		view:    Member{Node: node, Pods: pods},
+		machine: &gate.Machine{Phase: state.Deleting},
+		view:    gate.Member{Node: node, Pods: pods},
 	}
 }
 
 func (m *doomed) step() (waiting bool) {
 	m.evictor.plan = &Plan{}
-	m.machine.view = m.view
+	m.machine.View = m.view
 	waiting = m.evictor.shutDown(m.machine)
 	m.evictor.now = m.evictor.now.Add(ShortPeriod)
 	for i, pod := range m.view.Pods {
@@ -111,7 +113,7 @@ func TestShutDown(t *testing.T) {
 		"static pod":      {pods: []*v1.Pod{runningDaemon("static", mirror)}},
 		"recreated pod":   {pods: []*v1.Pod{runningDaemon("logs")}, setup: func(m *doomed) { m.recreates = true }, evictions: "logs:30", most: 5 * time.Second},
 		"denied eviction": {pods: []*v1.Pod{runningDaemon("logs")}, setup: func(m *doomed) { m.denied = true }, least: 30 * time.Second, most: 30 * time.Second},
-		"absent host":     {pods: []*v1.Pod{runningDaemon("logs")}, setup: func(m *doomed) { m.view.Absent = true }},
+		"absent host":     {pods: []*v1.Pod{runningDaemon("logs")}, setup: func(m *doomed) { m.view.Slot = poolstore.PhaseAbsent }},
 		"pod that never ends": {
 			pods: []*v1.Pod{runningDaemon("logs", slow)}, setup: func(m *doomed) { m.stuck = true },
 			evictions: "logs:180", least: drain.MaxShutdownGrace, most: drain.MaxShutdownGrace + 20*time.Second,

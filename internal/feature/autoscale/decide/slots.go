@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
@@ -65,8 +66,8 @@ func (s *SlotSupply) countOpen() (open, started int) {
 }
 
 // needsSlot reports whether a machine has yet to join the pool and still may, so that a free slot must be reserved for it.
-func (s *snapshot) needsSlot(m *poolMachine) bool {
-	return m.Phase == state.Running && len(m.view.Claims) == 0 && !m.view.Freed && !s.lasted(m.Unclaimed, s.JoinTimeout)
+func (s *snapshot) needsSlot(m *gate.Machine) bool {
+	return m.Phase == state.Running && len(m.View.Claims) == 0 && !m.View.Freed && !m.FailedFor(s.JoinTimeout)
 }
 
 // usableSlots returns how many free slots a new machine can rely on, and the reason for that limit.

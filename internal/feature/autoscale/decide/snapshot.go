@@ -8,25 +8,19 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
-// Observation is the input of a decision. Its parts were read in the order of the fields.
+// Observation is the input of a decision. State was read before the rest.
 type Observation struct {
 	State state.State
 	// Results holds, by machine, the outcomes of the driver calls that the state does not reflect yet. A restart loses them.
 	Results      map[string]Result
-	Verification Verification
 	Installation state.Installation
-	// Listed holds the pool's machines according to the driver's last list, which was started at ListedAt. It is nil if that failed.
-	// The list may be older than the state, but it began after each delete whose result is Deleted.
-	ListedAt time.Time
-	Listed   map[string]bool
-	// Stopped holds the listed machines that the driver reports as powered off.
-	Stopped map[string]bool
-	Now     time.Time
+	gate.Facts
 	// Members holds each machine's observed join token, pool slot, Node and pods. It includes hosts that the autoscaler did not create.
-	Members   map[string]Member
+	Members   map[string]gate.Member
 	FreeSlots int
 	// Slots is nil unless the autoscaler sets the StatefulSet's replicas.
 	Slots *SlotSupply
@@ -36,12 +30,12 @@ type Observation struct {
 	Reusable []string
 	// OtherTag is set if a machine in the pool has a different tag (TOMBOLO_POOL) than this autoscaler uses, and holds that tag.
 	OtherTag string
-	// PodsOnUnclaimedNode is true if a Node of the pool runs workloads, but no slot claim identifies its host.
-	PodsOnUnclaimedNode bool
-	Pending             []*v1.Pod
-	Daemons             []*v1.Pod
-	Cluster             Cluster
-	Order               Order
+	// Unclaimed holds, by name, the pool's Nodes whose host no slot claim identifies.
+	Unclaimed map[string]*v1.Node
+	Pending   []*v1.Pod
+	Daemons   []*v1.Pod
+	Cluster   Cluster
+	Order     Order
 	// Cordoned lists the Nodes that have the autoscaler's cordon.
 	Cordoned []string
 	// NewNames are random names for the machines that this decision may create.
@@ -93,7 +87,16 @@ func (s *snapshot) since(holds bool, previous time.Time) time.Time {
 	return previous
 }
 
-// mayBeInUse reports whether a machine that holds no pool slot may be the unidentified host of a Node that still runs workloads.
-func (s *snapshot) mayBeInUse(view Member) bool {
-	return s.PodsOnUnclaimedNode && len(view.Claims) == 0 && (view.Used || !view.Token)
+// inFlight reports whether the outcome of a machine's create or delete is still unknown. The machine gets no other call meanwhile.
+func (s *snapshot) inFlight(m *gate.Machine) bool { return s.Results[m.Name] == InFlight }
+
+// awaitsList reports whether a decision about a machine depends on a newer list: the machine may be about to appear or to vanish.
+func (s *snapshot) awaitsList(m *gate.Machine) bool {
+	switch {
+	case s.inFlight(m):
+		return false
+	case m.Phase == state.Deleting:
+		return s.lasted(m.Appears, 0)
+	}
+	return !m.Appears.IsZero() || m.AwaitsList()
 }

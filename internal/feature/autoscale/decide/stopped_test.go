@@ -63,7 +63,7 @@ func TestStoppedMachineWithoutARecordIsKept(t *testing.T) {
 	w.restartCluster(forever)
 	w.run(testShutdownAfter + time.Hour)
 	w.expectCalls("long after shutdownAfter", 1, 0)
-	w.expectReason(name, "it is stopped, and its record is lost")
+	w.expectReason(name, "its record is lost")
 
 	w.Max = 2
 	w.run(time.Hour)

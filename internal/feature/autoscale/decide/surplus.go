@@ -9,8 +9,11 @@ import (
 	"slices"
 
 	v1 "k8s.io/api/core/v1"
+	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
+	"k8s.io/klog/v2"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
@@ -28,7 +31,7 @@ func SurplusTaint() v1.Taint {
 // IsSurplusTaint reports whether a taint has the key and the effect of SurplusTaint.
 func IsSurplusTaint(taint v1.Taint) bool { return taint.MatchTaint(new(SurplusTaint())) }
 
-func (m Member) hasSurplusTaint() bool {
+func hasSurplusTaint(m gate.Member) bool {
 	return m.Node != nil && slices.ContainsFunc(m.Node.Spec.Taints, IsSurplusTaint)
 }
 
@@ -47,17 +50,17 @@ func (t *surplusTainter) taint() {
 	for _, m := range t.machines.all {
 		if m.Phase != state.Running {
 			// The Node stays as it is, because a second patch would conflict with those of the drain.
-			wanted[m.name] = m.view.hasSurplusTaint()
+			wanted[m.Name] = hasSurplusTaint(m.View)
 			continue
 		}
-		m.Surplus = t.in.since(surplus[m.name], m.Surplus)
-		wanted[m.name] = t.in.lasted(m.Surplus, t.in.IdleTime/surplusDivisor)
+		m.Surplus = t.in.since(surplus[m.Name], m.Surplus)
+		wanted[m.Name] = t.in.lasted(m.Surplus, t.in.IdleTime/surplusDivisor)
 	}
 	for _, name := range slices.Sorted(maps.Keys(t.in.Members)) {
 		switch view := t.in.Members[name]; {
-		case wanted[name] && !view.hasSurplusTaint():
+		case wanted[name] && !hasSurplusTaint(view):
 			t.plan.SoftTaint = append(t.plan.SoftTaint, view.Node)
-		case !wanted[name] && view.hasSurplusTaint():
+		case !wanted[name] && hasSurplusTaint(view):
 			t.plan.SoftUntaint = append(t.plan.SoftUntaint, view.Node)
 		}
 	}
@@ -67,7 +70,7 @@ func (t *surplusTainter) taint() {
 // preferred pool does not count, or two pools would each leave the load to the other.
 func (t *surplusTainter) otherNodes() (names []string) {
 	for _, host := range t.machines.manualHosts() {
-		if host.schedulable() {
+		if schedulable(host) {
 			names = append(names, host.Node.Name)
 		}
 	}
@@ -84,8 +87,8 @@ func (t *surplusTainter) otherNodes() (names []string) {
 // findSurplus returns the machines whose pods, which stand for future ones, would fit on the other machines and Nodes.
 func (t *surplusTainter) findSurplus() map[string]bool {
 	kept := t.otherNodes()
-	machines := slices.DeleteFunc(slices.Clone(t.machines.all), func(m *poolMachine) bool {
-		return m.Phase != state.Running || !m.view.schedulable()
+	machines := slices.DeleteFunc(slices.Clone(t.machines.all), func(m *gate.Machine) bool {
+		return m.Phase != state.Running || !schedulable(m.View)
 	})
 	// Even without load, one Node stays preferred, for the pods that start and finish between two steps.
 	spare := len(machines) - max(t.in.Min, 1-len(kept))
@@ -94,34 +97,52 @@ func (t *surplusTainter) findSurplus() map[string]bool {
 	}
 	slices.SortStableFunc(machines, t.emptiesLater)
 	for _, m := range machines {
-		kept = append(kept, m.view.Node.Name)
+		kept = append(kept, m.View.Node.Name)
 	}
 	sim := newSimulation(t.in, t.machines)
+	if t.replicaHasAChoice(sim, kept) {
+		return nil
+	}
 	surplus := map[string]bool{}
 	for _, m := range slices.Backward(machines) {
-		node := m.view.Node.Name
+		node := m.View.Node.Name
 		others := slices.DeleteFunc(slices.Clone(kept), func(other string) bool { return other == node })
 		if len(surplus) < spare && !t.cannotEmpty(m) && t.moveLoad(sim, node, others) {
-			surplus[m.name] = true
+			surplus[m.Name] = true
 			kept = others
 		}
 	}
 	return surplus
 }
 
-func (m Member) schedulable() bool { return m.serves() && !m.Node.Spec.Unschedulable }
+// replicaHasAChoice reports whether a further replica of some workload would fit both an ordinary node and one of the pool's nodes. The
+// scheduler divides a Node's soft taints by their highest count, so a surplus taint would halve the weight of the pool's own.
+func (t *surplusTainter) replicaHasAChoice(sim *fit.Cluster, nodes []string) bool {
+	ordinary, tried := t.in.Cluster.ordinaryNodes(), map[string]bool{}
+	return slices.ContainsFunc(t.in.Cluster.Pods, func(pod *v1.Pod) bool {
+		if !isService(pod) || !t.in.KeepsMachine(pod, t.in.Now) || tried[groupOf(pod)] {
+			return false
+		}
+		tried[groupOf(pod)] = true
+		ignoresTaint := corev1helpers.TolerationsTolerateTaint(klog.Logger{}, pod.Spec.Tolerations, new(SurplusTaint()), false)
+		return !ignoresTaint && sim.FirstFit(pod, nodes) >= 0 && sim.FirstFit(pod, ordinary) >= 0
+	})
+}
+
+func isService(pod *v1.Pod) bool { return pod.Spec.RestartPolicy == v1.RestartPolicyAlways }
+
+func schedulable(m gate.Member) bool { return m.Serves() && !m.Node.Spec.Unschedulable }
 
 // cannotEmpty reports whether a machine would stay even without new pods.
-func (t *surplusTainter) cannotEmpty(m *poolMachine) bool {
-	isService := func(pod *v1.Pod) bool { return pod.Spec.RestartPolicy == v1.RestartPolicyAlways }
-	return m.Protected() || t.needed[m.name] || slices.ContainsFunc(reschedulablePods(m.view), isService)
+func (t *surplusTainter) cannotEmpty(m *gate.Machine) bool {
+	return m.Protected() || t.needed[m.Name] || slices.ContainsFunc(reschedulablePods(m.View), isService)
 }
 
 // emptiesLater orders the machines that are best kept first. A pod that has run for long is expected to continue for long. Otherwise, an
 // earlier choice stands, because each change lets another machine take pods.
-func (t *surplusTainter) emptiesLater(a, b *poolMachine) int {
+func (t *surplusTainter) emptiesLater(a, b *gate.Machine) int {
 	isLong := func(pod *v1.Pod) bool { return t.in.lasted(ScheduledAt(pod), t.in.IdleTime) }
-	trueFirst := func(holds func(*poolMachine) bool) int {
+	trueFirst := func(holds func(*gate.Machine) bool) int {
 		switch {
 		case holds(a) == holds(b):
 			return 0
@@ -132,9 +153,9 @@ func (t *surplusTainter) emptiesLater(a, b *poolMachine) int {
 	}
 	return cmp.Or(
 		trueFirst(t.cannotEmpty),
-		trueFirst(func(m *poolMachine) bool { return slices.ContainsFunc(m.view.workloads, isLong) }),
-		trueFirst(func(m *poolMachine) bool { return m.Surplus.IsZero() }),
-		cmp.Compare(len(b.view.workloads), len(a.view.workloads)),
+		trueFirst(func(m *gate.Machine) bool { return slices.ContainsFunc(m.View.Workloads, isLong) }),
+		trueFirst(func(m *gate.Machine) bool { return m.Surplus.IsZero() }),
+		cmp.Compare(len(b.View.Workloads), len(a.View.Workloads)),
 		b.Idle.Compare(a.Idle),
 	)
 }
@@ -155,8 +176,8 @@ func (t *surplusTainter) moveLoad(sim *fit.Cluster, node string, others []string
 }
 
 // surplusClause returns the part of a busy machine's status that explains its taint, or "".
-func (m *poolMachine) surplusClause() string {
-	if m.Surplus.IsZero() || !m.view.hasSurplusTaint() {
+func surplusClause(m *gate.Machine) string {
+	if m.Surplus.IsZero() || !hasSurplusTaint(m.View) {
 		return ""
 	}
 	return "; it is surplus, so new pods prefer other machines"

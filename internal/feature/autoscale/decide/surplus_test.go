@@ -257,3 +257,26 @@ func TestLastMachineIsSurplusOnlyBesideAPreferredPool(t *testing.T) {
 		}
 	}
 }
+
+func TestNoMachineIsSurplusWhileAReplicaFitsAnOrdinaryNode(t *testing.T) {
+	for name, c := range map[string]struct {
+		change podChange
+		want   bool
+	}{
+		"the cluster has room":       {func(*v1.Pod) {}, false},
+		"the cluster is full":        {func(pod *v1.Pod) { pod.Spec.Containers[0].Resources.Requests = resources("cpu", "3") }, true},
+		"the replica may not burst":  {func(pod *v1.Pod) { pod.Spec.NodeSelector = map[string]string{v1.LabelHostname: "home"} }, true},
+		"the replica ignores taints": {func(pod *v1.Pod) { pod.Spec.Tolerations = []v1.Toleration{{Operator: v1.TolerationOpExists}} }, true},
+	} {
+		s := newScene(t)
+		s.join("a").Labels[poolstore.LabelPool] = s.Pool
+		s.join("b").Labels[poolstore.LabelPool] = s.Pool
+		home := s.addNode("home")
+		s.bind(home, s.pend(1, "web", "1", func(pod *v1.Pod) { pod.Spec.RestartPolicy = v1.RestartPolicyAlways }, c.change)...)
+		s.settle()
+		machines := s.last.State.Machines
+		if got := !machines["a"].Surplus.IsZero() || !machines["b"].Surplus.IsZero(); got != c.want {
+			t.Errorf("%s: a machine is surplus: %t", name, got)
+		}
+	}
+}

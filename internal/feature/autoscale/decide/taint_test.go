@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 )
 
 var routeTaint = v1.Taint{Key: v1.TaintNodeNetworkUnavailable, Effect: v1.TaintEffectNoSchedule}
@@ -19,7 +21,7 @@ func TestVerdictNamesTheTaintOfANewNode(t *testing.T) {
 	s.step(0)
 	s.expect(settleTime, 0, routeTaint.ToString())
 
-	s.o.Members, s.o.Listed, s.o.Cluster.Nodes, s.o.State.Machines = map[string]Member{}, map[string]bool{}, nil, nil
+	s.o.Members, s.o.Listed, s.o.Cluster.Nodes, s.o.State.Machines = map[string]gate.Member{}, map[string]bool{}, nil, nil
 	s.expect(Period, 0, routeTaint.ToString())
 
 	// The next node has no taint, so the pod is Pending for another reason.

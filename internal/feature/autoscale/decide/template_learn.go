@@ -15,6 +15,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/nodetemplate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
@@ -46,22 +47,22 @@ type templateLearner struct {
 }
 
 // learn updates the learned node template l from the machines' current Nodes. settling names the machines that have just finished starting.
-func (t templateLearner) learn(l state.Learned, machines []*poolMachine, settling map[string]bool) state.Learned {
+func (t templateLearner) learn(l state.Learned, machines []*gate.Machine, settling map[string]bool) state.Learned {
 	if values := t.configured.Hash(); l.Values != values {
 		l = state.Learned{Values: values, Since: t.now}
 	}
 	var samples []nodetemplate.Template
 	for _, m := range machines {
-		if !m.view.serves() || m.Ready.IsZero() || m.Created.Before(l.Since) {
+		if !m.View.Serves() || m.Ready.IsZero() || m.Created.Before(l.Since) {
 			continue
 		}
 		if !m.Settled && l.Template != nil { // agents may still be adding labels and resources
 			continue
 		}
-		s := t.sample(m.view)
+		s := t.sample(m.View)
 		// A taint is learned only from a node that has just started. One that appears later is assumed to come from an administrator.
 		s.Taints = slices.DeleteFunc(s.Taints, func(taint v1.Taint) bool {
-			return !settling[m.name] && (l.Template == nil || !slices.Contains(l.Template.Taints, taint))
+			return !settling[m.Name] && (l.Template == nil || !slices.Contains(l.Template.Taints, taint))
 		})
 		if len(s.Labels)+len(s.Taints)+len(s.Allocatable) <= maxSampleEntries {
 			samples = append(samples, s)
@@ -85,7 +86,7 @@ func latest(a, b time.Time) time.Time {
 }
 
 // sample returns a machine's Node as a template.
-func (t templateLearner) sample(view Member) nodetemplate.Template {
+func (t templateLearner) sample(view gate.Member) nodetemplate.Template {
 	s := nodetemplate.Template{Labels: map[string]string{}, Allocatable: v1.ResourceList{}}
 	for key, value := range view.Node.Labels {
 		s.Labels[key] = strings.ReplaceAll(value, view.Node.Name, nodetemplate.NamePlaceholder)

@@ -11,16 +11,36 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
-const reasonListIncomplete = "DriverListIncomplete"
-
 // tracker updates the stored machine records from the observed state of the driver, the pool and the Nodes. It changes no machine's phase.
 type tracker struct {
 	*decision
+}
+
+func (t *tracker) track() {
+	t.trackInstallation()
+	t.adopt()
+	for _, m := range t.machines.all {
+		t.trackDriver(m)
+		t.trackNode(m)
+		t.trackProtection(m)
+	}
+}
+
+// trackInstallation marks the machines of a previous installation, because the pool may have been moved to another cluster meanwhile.
+func (t *tracker) trackInstallation() {
+	t.plan.State.Installation = cmp.Or(t.in.Installation, t.in.State.Installation)
+	if !t.in.Installation.Follows(t.in.State.Installation) {
+		return
+	}
+	for _, m := range t.machines.all {
+		m.Reinstalled = t.in.Now
+		t.plan.notify(v1.EventTypeNormal, "AwaitingMachine", "The pool was put back, and keeps machine %s until its host reconnects", m.Name)
+	}
 }
 
 // adopt adds a record for each unknown machine that the driver's list, a join token or a slot claim names. The machine's timeouts start
@@ -35,101 +55,63 @@ func (t *tracker) adopt() {
 			continue
 		}
 		m := t.machines.add(name, state.NewMachine(t.in.Now, t.in.DriverTimeout))
-		m.Adopted = m.view.Used || !m.view.Token
-		// Without a Node, only the lost record showed whether the machine is protected. Marking it unverified prevents its deletion.
-		if len(m.view.Claims) == 0 {
-			t.verifier.forget(name)
-		}
+		m.Adopted = m.View.Used || !m.View.Token
 		t.plan.notify(v1.EventTypeNormal, "AdoptedMachine", "Machine %s had no record", name)
 	}
 }
 
-// track updates all machine records. It reports whether the driver's list is incomplete, because it omits a machine
-// whose host is connected.
-func (t *tracker) track() (listIncomplete bool) {
-	for _, m := range t.machines.all {
-		t.trackDriver(m)
-		t.trackNode(m)
-		t.trackReturn(m)
-		t.trackStopped(m)
-		if t.trackUnlisted(m) {
-			listIncomplete = true
-		}
-		t.trackProtection(m)
-		t.verifier.track(m)
-	}
-	return listIncomplete
-}
-
 // trackDriver records the outcome of the last driver call, and whether the list shows the machine.
-func (t *tracker) trackDriver(m *poolMachine) {
-	switch t.in.Results[m.name] {
+func (t *tracker) trackDriver(m *gate.Machine) {
+	switch result := t.in.Results[m.Name]; result {
 	case Created, CreateFailed:
 		m.Appears = t.in.Now.Add(state.ListLag)
+		m.CreateFailed = result == CreateFailed
 	case Deleted:
 		m.Deleted = true
 		m.Delete = state.Retry{}
 	case DeleteFailed:
 		m.Delete = m.Delete.Fail(t.in.Now, deleteBackoff, maxDeleteBackoff)
 	}
-	listed := t.in.Listed[m.name]
+	listed := t.in.Listed[m.Name]
 	// The deadline stays during a call, so that the record shows whether a delete began while the machine could still appear.
-	if !t.in.inFlight(m) && (listed || t.in.listedAfter(m.Appears, 0)) {
+	if !t.in.inFlight(m) && (listed || !t.in.ListedAt.Before(m.Appears)) {
 		m.Appears = time.Time{}
 	}
-	if listed {
-		m.Listed = true
-		m.Unlisted = false
-	}
-	m.Missing = t.in.since(!listed && m.Appears.IsZero(), m.Missing)
+	m.Listed = m.Listed || listed
 }
 
-// trackNode records when a machine first became Ready, and since when it has been without a pool slot, NotReady, cordoned or idle.
-func (t *tracker) trackNode(m *poolMachine) {
-	view := m.view
-	if m.Ready.IsZero() && view.ready() && m.Phase == state.Running {
+// trackNode records when a machine first became Ready, and since when it has been cordoned or idle.
+func (t *tracker) trackNode(m *gate.Machine) {
+	view := m.View
+	if m.Ready.IsZero() && view.Works() && m.Phase == state.Running {
 		m.Ready = t.in.Now
 		t.plan.State.Create.Failures = 0
 		bootTime := t.in.Now.Sub(m.Created).Round(time.Second)
-		t.plan.notify(v1.EventTypeNormal, "MachineReady", "Machine %s is node %s after %s", m.name, view.Node.Name, bootTime)
+		t.plan.notify(v1.EventTypeNormal, "MachineReady", "Machine %s is node %s after %s", m.Name, view.Node.Name, bootTime)
 	}
-	m.Unclaimed = t.in.since(len(view.Claims) == 0, m.Unclaimed)
-	m.NotReady = t.in.since(!view.ready(), m.NotReady)
-	m.Cordoned = t.in.since(m.Phase == state.Draining && view.Node != nil && view.Node.Spec.Unschedulable, m.Cordoned)
+	m.Cordoned = t.in.since(m.Phase != state.Running && view.Node != nil && view.Node.Spec.Unschedulable, m.Cordoned)
 	// The informer knows when the last workload ended. An older time may be that of an earlier workload, because its handler runs late.
-	if m.Idle.IsZero() && !view.Absent && !t.in.lasted(view.LastBusy, Period) {
+	if m.Idle.IsZero() && !t.in.lasted(view.LastBusy, Period) {
 		m.Idle = view.LastBusy
 	}
 	// An outdated host is not idle, so that it has IdleTime to reconnect when its upgrade restarts it.
-	m.Idle = t.in.since(len(view.Claims) > 0 && !view.busy() && !view.outdated(), m.Idle)
-	if !m.Idle.IsZero() && !view.Absent && view.LastBusy.After(m.Idle) {
-		m.Idle = view.LastBusy
+	m.Idle = t.in.since(len(view.Claims) > 0 && !view.Busy() && !view.Outdated(), m.Idle)
+	if !m.Idle.IsZero() && !view.Slot.Offline() {
+		m.Idle = latest(m.Idle, view.LastBusy)
 	}
-}
-
-// trackUnlisted reports whether the driver's list omits a machine whose host is connected. After noticeTime, it marks the machine Unlisted.
-func (t *tracker) trackUnlisted(m *poolMachine) (omitted bool) {
-	omitted = m.Phase != state.Deleting && !m.Missing.IsZero() && m.view.linked()
-	if omitted && t.in.listedAfter(m.Missing, noticeTime) {
-		m.Unlisted = true
-	}
-	if m.Unlisted {
-		t.plan.ListErrors = 1
-		t.plan.notify(v1.EventTypeWarning, reasonListIncomplete,
-			"The driver did not list machine %s while its host was connected, so it counts toward the maximum: "+
-				"correct the driver's list, or delete the machine by hand and then remove the key %s from this ConfigMap", m.name, inventory.StateKey)
-	}
-	return omitted
 }
 
 // trackProtection records the Node annotation and the local volumes that protect a machine from deletion, so that the protection outlasts
 // its Node, its pool slot and its pods.
-func (t *tracker) trackProtection(m *poolMachine) {
-	view := m.view
-	if view.Node != nil {
-		m.Annotation = poolstore.ProtectingAnnotation(view.Node)
+func (t *tracker) trackProtection(m *gate.Machine) {
+	view := m.View
+	m.LastNode = cmp.Or(view.NodeName, m.LastNode, m.Node)
+	if node := cmp.Or(view.Node, t.in.Unclaimed[m.LastNode]); node != nil {
+		m.Annotation = poolstore.ProtectingAnnotation(node)
 	}
-	view.NodeName = cmp.Or(view.NodeName, m.Node) // the recorded Node name applies if the machine has just lost its slot
+	if view.NodeName == "" && t.machines.count(func(other *gate.Machine) bool { return other.View.NodeName == m.LastNode }) == 0 {
+		view.NodeName = m.LastNode
+	}
 	if t.in.DeleteLocalVolumes {
 		m.Volumes = nil
 		return

@@ -11,6 +11,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
@@ -52,11 +53,11 @@ func decideUninstall(policy Policy, o Observation) Plan {
 	return p
 }
 
-func respondToUninstall(p Plan, members map[string]Member) *state.UninstallResponse {
+func respondToUninstall(p Plan, members map[string]gate.Member) *state.UninstallResponse {
 	response, next := &state.UninstallResponse{}, p.State
 	for _, name := range slices.Sorted(maps.Keys(next.Machines)) {
-		why := members[name].uninstallBlocker()
-		stranded := p.Stranded[name] == strandedUnverified || p.Stranded[name] == strandedOutdated
+		why := uninstallBlocker(members[name])
+		stranded := p.Stranded[name] == gate.Unverified || p.Stranded[name] == gate.HostOutdated
 		if why == "" && (stranded || next.Pause.Cause != "" || next.Machines[name].Protected()) {
 			why = "is kept, because " + next.Machines[name].Reason
 		}
@@ -88,7 +89,7 @@ func deletedMachines(p Plan, o Observation, previous *state.UninstallResponse) (
 
 // uninstallBlocker returns a message about the pods that keep a machine from being deleted in an uninstall, or "". It ignores terminating
 // pods, for which the uninstall waits.
-func (m Member) uninstallBlocker() string {
+func uninstallBlocker(m gate.Member) string {
 	var pods []string
 	for _, pod := range reschedulablePods(m) {
 		pods = append(pods, PodName(pod))

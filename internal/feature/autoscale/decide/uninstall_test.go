@@ -11,7 +11,9 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
 func TestUninstallDistrustsADeleteThatMayHaveMissedItsMachine(t *testing.T) {
@@ -52,15 +54,15 @@ func TestUninstallBlocker(t *testing.T) {
 		return p
 	}
 	plain := func(*v1.Pod) {}
-	for want, view := range map[string]Member{
+	for want, view := range map[string]gate.Member{
 		"": {Pods: []*v1.Pod{
 			pod("daemon", func(p *v1.Pod) { ownedBy(p, "DaemonSet") }),
 			pod("terminating", func(p *v1.Pod) { p.DeletionTimestamp = new(metav1.NewTime(epoch)) }),
 		}},
 		"runs 2 pods, such as app/a": {Pods: []*v1.Pod{pod("b", plain), pod("a", plain)}},
-		"runs the pod app/a":         {Pods: []*v1.Pod{pod("a", plain)}, Absent: true},
+		"runs the pod app/a":         {Pods: []*v1.Pod{pod("a", plain)}, Slot: poolstore.PhaseAbsent},
 	} {
-		if got := classified(view).uninstallBlocker(); got != want {
+		if got := uninstallBlocker(classified(view)); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -4,6 +4,7 @@
 package decide
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -19,10 +20,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/nodetemplate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
 const annotationScaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
@@ -30,7 +33,18 @@ const annotationScaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down
 // namesPerStep is how many machines the autoscaler lets one decision create.
 const namesPerStep = 8
 
+// These are the waiting times that the manual states.
+const (
+	vanishTime   = 3 * time.Minute
+	vanishLists  = 12
+	recentTime   = 15 * time.Minute
+	stoppedTime  = 15 * time.Minute
+	recoveryTime = time.Minute
+)
+
 var epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
+var machineSize = resources("cpu", "4", "memory", "16Gi", "pods", "110")
 
 func resources(pairs ...string) v1.ResourceList {
 	list := v1.ResourceList{}
@@ -67,6 +81,8 @@ type vm struct {
 	// The machine exists from created until gone, if that is set. The list shows it from visible until hidden.
 	created, visible, boots, gone, hidden time.Time
 	token, used, freed                    bool
+	// invited is when the token was created.
+	invited time.Time
 	// claimLost is when a lost claim returns, and offline when a disconnected host does.
 	claimLost, offline        time.Time
 	node, cordoned, protected bool
@@ -95,6 +111,12 @@ type vm struct {
 	awaited bool
 	// overdue is true if the slot's pod reports an absence as longer than releaseAfter.
 	overdue bool
+	// lies counts the consecutive lists since lyingSince that have lacked the machine, while the pool had no link to it.
+	lies       int
+	lyingSince time.Time
+	// undecidable is true once those lists have made the machine look exactly like a reclaimed one, and untraceable if its record was
+	// lost. Such a machine cannot count toward the maximum unless it is named by the last list, a token or a claim.
+	undecidable, untraceable, named bool
 	// failed is since when the node has not worked. terminating has the evicted pods that it has not stopped.
 	failed      time.Time
 	terminating []*v1.Pod
@@ -112,7 +134,7 @@ type world struct {
 	pods         []*v1.Pod
 	stored       []byte
 	results      map[string]Result
-	verification Verification
+	memory       gate.Memory
 	installation state.Installation
 	serial       int
 	last         Plan
@@ -124,8 +146,15 @@ type world struct {
 	// destroyed counts the machines that a call of delete has ended.
 	destroyed int
 
-	// faults is the probability of each fault in a step. The others are faults that last.
-	faults                               float64
+	// parsed is the state in parsedText, and lastText that of the last plan.
+	parsed               state.State
+	parsedText, lastText []byte
+	// trace has the events and the notices so far.
+	trace []string
+
+	// faults is the probability of each fault of the driver in a step, and crashes that of the process before each effect. The others are
+	// faults that last.
+	faults, crashes                      float64
 	listFails, listEmpty, broken, noCash bool
 	deleteFails, deleteMisses            bool
 	// slow is nil if each step lists, and its calls end before the next one.
@@ -134,6 +163,8 @@ type world struct {
 	outage time.Time
 	// evicts is true if the pods of a node are evicted after it has failed for five minutes.
 	evicts bool
+	// starts is true if a pod runs as soon as it is bound.
+	starts bool
 	// places reports whether the scheduler accepts a node for a pod that fits it.
 	places func(pod *v1.Pod, neighbors []*v1.Pod) bool
 }
@@ -146,7 +177,7 @@ type backup struct {
 
 func newWorld(t testing.TB, seed uint64) *world {
 	return &world{
-		t: t, Policy: testPolicy(), now: epoch, verification: Verification{Since: epoch}, random: rand.New(rand.NewPCG(seed, 0)), slots: 10, vms: map[string]*vm{},
+		t: t, Policy: testPolicy(), now: epoch, memory: gate.Memory{Since: epoch}, random: rand.New(rand.NewPCG(seed, 0)), slots: 10, vms: map[string]*vm{},
 		places: func(*v1.Pod, []*v1.Pod) bool { return true },
 	}
 }
@@ -237,6 +268,9 @@ func (w *world) schedule(node string) {
 		}
 		if used <= 4000 && w.places(pod, neighbors) {
 			pod.Spec.NodeName = node
+			if w.starts {
+				pod.Status.Phase = v1.PodRunning
+			}
 		}
 	}
 }
@@ -245,17 +279,28 @@ func (w *world) lists(m *vm) bool {
 	return !w.listEmpty && !m.created.IsZero() && !w.unlisted(m) && (m.gone.IsZero() || w.now.Before(m.hidden))
 }
 
-func (w *world) observe() Observation {
-	o := Observation{Results: w.results, Verification: w.verification, ListedAt: w.now, Now: w.now, Members: map[string]Member{}, FreeSlots: w.slots, Pending: w.podsOn("")}
-	o.Installation = w.installation
-	o.Kept = w.kept
-	o.Stopped = map[string]bool{}
-	if w.stored != nil {
-		if err := json.Unmarshal(w.stored, &o.State); err != nil {
+// readState parses the stored state only when it has changed, which saves most histories a fifth of their time.
+func (w *world) readState() state.State {
+	if w.stored == nil {
+		return state.State{}
+	}
+	if !bytes.Equal(w.stored, w.parsedText) {
+		w.parsed, w.parsedText = state.State{}, w.stored
+		if err := json.Unmarshal(w.stored, &w.parsed); err != nil {
 			w.t.Fatal(err)
 		}
 	}
-	o.Order = Order{Before: peers(w.before), After: peers(w.after), Own: w.last.Offer, Since: w.verification.Since}
+	return w.parsed
+}
+
+func (w *world) observe() Observation {
+	o := Observation{Results: w.results, Memory: w.memory, ListedAt: w.now, Now: w.now, Members: map[string]gate.Member{}, FreeSlots: w.slots, Pending: w.podsOn("")}
+	o.Installation = w.installation
+	o.Kept = w.kept
+	o.Stopped = map[string]bool{}
+	o.Unclaimed = map[string]*v1.Node{}
+	o.State = w.readState()
+	o.Order = Order{Before: peers(w.before), After: peers(w.after), Own: w.last.Offer, Since: w.memory.Since}
 	if !w.listFails && !w.fault() {
 		o.Listed = map[string]bool{}
 	}
@@ -272,7 +317,8 @@ func (w *world) observe() Observation {
 		if m.volume {
 			o.Cluster.Objects.Volumes = append(o.Cluster.Objects.Volumes, localVolumeOn(name))
 		}
-		view := Member{Token: m.token, Used: m.token && m.used, Freed: m.freed, LastBusy: m.lastBusy}
+		view := gate.Member{Token: m.token, Used: m.token && m.used, Freed: m.freed, LastBusy: m.lastBusy}
+		view.Expires = m.invited.Add(w.JoinTimeout)
 		if m.node {
 			o.FreeSlots--
 			if m.cordoned {
@@ -280,17 +326,44 @@ func (w *world) observe() Observation {
 			}
 			if w.now.Before(m.claimLost) {
 				o.PodsOnUnclaimedNode = o.PodsOnUnclaimedNode || len(w.podsOn(name)) > 0
+				o.Unclaimed[name] = w.nodeOf(name)
 			} else {
 				view.Named, view.Awaited = true, m.awaited
-				view.Claims, view.Absent, view.Node, view.Pods = []Claim{{ID: name}}, !w.connected(m), w.nodeOf(name), w.podsOn(name)
+				view.Claims, view.Node, view.Pods = []gate.Claim{{ID: name}}, w.nodeOf(name), w.podsOn(name)
 				view.Pods = append(view.Pods, m.terminating...)
-				view.Overdue = view.Absent && m.overdue
-				view.NodeName, view.WasConnected = name, view.Absent && !m.foreign
+				view.Slot, view.Fresh = w.slotOf(m), isRead(o.State, name)
+				view.NodeName, view.WasConnected = name, view.Slot.Offline() && !m.foreign
 			}
 		}
 		o.Members[name] = view
 	}
 	return o
+}
+
+func (w *world) slotOf(m *vm) poolstore.Phase {
+	switch {
+	case w.connected(m):
+		return poolstore.PhaseClaimed
+	case m.overdue:
+		return poolstore.PhaseOverdue
+	}
+	return poolstore.PhaseAbsent
+}
+
+// isRead reports whether scaler.observe reads a machine's Node and pods from the API server.
+func isRead(stored state.State, name string) bool {
+	m, recorded := stored.Machines[name]
+	return recorded && m.Phase != state.Running
+}
+
+// deleted returns the machines that a plan deletes.
+func deleted(p Plan) (names []string) {
+	for _, permit := range p.Permits {
+		if name := permit.Deletes(); name != "" {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 func peers(pools []*world) (list []Peer) {
@@ -305,8 +378,8 @@ func peers(pools []*world) (list []Peer) {
 func (w *world) nodeOf(name string) *v1.Node {
 	m := w.vms[name]
 	node := &v1.Node{
-		Name: name, Annotations: map[string]string{annotationScaleDownDisabled: fmt.Sprint(m.protected)},
-		Spec: v1.NodeSpec{Unschedulable: m.cordoned}, Status: v1.NodeStatus{Allocatable: resources("cpu", "4", "memory", "16Gi", "pods", "110")},
+		Name: name, Annotations: map[string]string{annotationScaleDownDisabled: strconv.FormatBool(m.protected)},
+		Spec: v1.NodeSpec{Unschedulable: m.cordoned}, Status: v1.NodeStatus{Allocatable: machineSize},
 	}
 	if w.connected(m) {
 		node.Status.Conditions = []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue, LastHeartbeatTime: metav1.NewTime(w.now.Truncate(time.Minute))}}
@@ -343,24 +416,30 @@ func (w *world) step() {
 	if w.slow != nil {
 		w.slow.delay(w, &o)
 	}
+	w.countLies(o)
 	p := Scaling(w.Policy, o)
+	for _, notice := range p.Notices {
+		w.log(notice.Reason + ": " + notice.Message)
+	}
 	if w.slow != nil {
 		w.slow.checkPlan(w, p)
 	}
-	w.last, w.verification = p, p.Verification
+	w.last, w.memory = p, p.Memory
 	text, _ := json.Marshal(p.State)
+	w.lastText = text
 	if o.Listed == nil {
 		o.State.Version = inventory.StateVersion
-		effects := slices.Concat(p.Create, p.Remove, p.Fence, p.Cordon, p.Uncordon)
-		if before, _ := json.Marshal(o.State); string(before) != string(text) || len(effects) > 0 {
+		effects := len(p.Create) + len(p.Permits) + len(p.Cordon) + len(p.Uncordon)
+		if before, _ := json.Marshal(o.State); string(before) != string(text) || effects > 0 {
 			w.t.Fatalf("%s: a failed list led to %+v", w.now, p)
 		}
 		return
 	}
 	w.checkDeletions(o.State, p.State)
+	w.checkFailuresAreNamed(p)
 	effects := []func(){func() { w.stored, w.results = text, map[string]Result{} }}
 	for _, name := range p.Create {
-		effects = append(effects, func() { w.vms[name] = &vm{token: true} }, func() { w.create(name) })
+		effects = append(effects, func() { w.vms[name] = &vm{token: true, invited: w.now} }, func() { w.create(name) })
 	}
 	for _, node := range p.Cordon {
 		effects = append(effects, func() { w.schedule(node); w.vms[node].cordoned = true }) // a binding may be in flight
@@ -374,20 +453,20 @@ func (w *world) step() {
 	for _, node := range p.SoftUntaint {
 		effects = append(effects, func() { w.vms[node.Name].surplus = false })
 	}
-	for _, name := range p.Remove {
-		if w.vms[name] == nil {
+	for _, permit := range p.Permits {
+		freed, view := permit.Frees()
+		if name := cmp.Or(freed, permit.Deletes()); w.vms[name] == nil {
 			w.vms[name] = &vm{}
 		}
-		effects = append(effects, func() { w.vms[name].token = false }, func() { w.free(name, o.Members[name]) }, func() { w.remove(name) })
-	}
-	for _, name := range p.Fence {
-		effects = append(effects, func() { w.remove(name) })
-	}
-	for _, name := range p.Free {
-		effects = append(effects, func() { w.vms[name].token = false }, func() { w.free(name, o.Members[name]) })
+		if freed != "" {
+			effects = append(effects, func() { w.vms[freed].token = false }, func() { w.free(freed, view) })
+		}
+		if name := permit.Deletes(); name != "" {
+			effects = append(effects, func() { w.remove(name) })
+		}
 	}
 	for _, effect := range append(effects, func() {}) {
-		if w.fault() {
+		if w.random.Float64() < w.crashes {
 			w.restart()
 			return
 		}
@@ -395,10 +474,31 @@ func (w *world) step() {
 	}
 }
 
+func (w *world) log(event string) {
+	w.trace = append(w.trace, w.now.Format(time.TimeOnly)+" "+w.Pool+" "+event)
+}
+
+// countLies finds the machines that a driver has made undecidable, by lying throughout an outage of their links.
+func (w *world) countLies(o Observation) {
+	if o.Listed == nil {
+		return
+	}
+	for name, m := range w.vms {
+		m.named = o.Listed[name] || o.Members[name].Token || o.Members[name].Named
+		if o.Listed[name] || o.Members[name].Linked() {
+			m.lies, m.lyingSince = 0, w.now
+		} else if o.ListedAt.Equal(w.now) {
+			m.lies++
+		}
+		m.undecidable = m.undecidable || m.used && m.lies >= vanishLists && w.now.Sub(m.lyingSince) >= vanishTime
+	}
+}
+
 // restart replaces the autoscaler's process.
 func (w *world) restart() {
+	w.log("the process restarts")
 	w.advance(15 * time.Second)
-	w.results, w.verification = nil, Verification{Since: w.now}
+	w.results, w.memory = nil, gate.Memory{Since: w.now}
 }
 
 func (w *world) create(name string) {
@@ -417,7 +517,11 @@ func (w *world) create(name string) {
 	if !w.broken && !w.fault() {
 		m.boots = w.within(time.Minute).Add(10 * time.Second)
 	}
-	if alive := w.alive(); len(alive) > w.Max {
+	uncounted := func(name string) bool {
+		_, recorded := w.last.State.Machines[name]
+		return !recorded && (w.vms[name].undecidable || w.vms[name].untraceable) && !w.vms[name].named
+	}
+	if alive := slices.DeleteFunc(w.alive(), uncounted); len(alive) > w.Max {
 		w.t.Fatalf("%s: the machines %v exceed the maximum of %d (empty list: %t)\n%s", w.now, alive, w.Max, w.listEmpty, w.stored)
 	}
 }
@@ -429,7 +533,7 @@ func (w *world) checkDeletions(before, after state.State) {
 		if record.Phase != state.Deleting || before.Machines[name].Phase == state.Deleting || m == nil || !m.node || !m.gone.IsZero() {
 			continue
 		}
-		if w.now.Before(m.claimLost) { // the autoscaler cannot identify the machine of this Node
+		if m.undecidable || w.now.Before(m.claimLost) { // with a lost claim, the autoscaler cannot identify the machine of this Node
 			continue
 		}
 		if w.works(m) && !m.cordoned {
@@ -441,21 +545,39 @@ func (w *world) checkDeletions(before, after state.State) {
 	}
 }
 
+// checkFailuresAreNamed checks that a machine that does not work is booting, being deleted, or named by an alert.
+func (w *world) checkFailuresAreNamed(p Plan) {
+	for name, record := range p.State.Machines {
+		m := w.vms[name]
+		boots := record.Ready.IsZero() && w.now.Sub(record.Created) < w.JoinTimeout
+		if m != nil && !w.works(m) && !m.blocked && !boots && record.Phase != state.Deleting && p.Stranded[name] == "" {
+			w.t.Fatalf("%s: no alert names the failed machine %s: %+v", w.now, name, record)
+		}
+	}
+}
+
 // hasWork reports whether a machine has pods, apart from those that cannot start there.
 func (w *world) hasWork(name string) bool {
 	return slices.ContainsFunc(w.podsOn(name), func(pod *v1.Pod) bool { return !w.vms[name].blocked || pod.Status.Phase == v1.PodRunning })
 }
 
+// checkUnused allows an absent machine to lose its pods after releaseAfter, but a running pod only with consent.
 func (w *world) checkUnused(name string) {
-	if m := w.vms[name]; m.gone.IsZero() && m.node && (m.protected || w.hasWork(name) && (!m.overdue || w.connected(m))) {
+	m := w.vms[name]
+	runs := slices.ContainsFunc(w.podsOn(name), func(pod *v1.Pod) bool { return pod.Status.Phase == v1.PodRunning })
+	released := m.overdue && !w.connected(m) && (!runs || m.stopped || w.OverrideTolerations)
+	if m.gone.IsZero() && m.node && (m.protected || w.hasWork(name) && !released) {
 		w.t.Fatalf("%s: machine %s is removed while it is in use: %+v\n%s", w.now, name, m, w.stored)
 	}
 }
 
-func (w *world) free(name string, view Member) {
-	w.checkUnused(name)
-	if m := w.vms[name]; len(view.Claims) > 0 && !view.connected() && m.gone.IsZero() && w.lists(m) {
-		w.t.Fatalf("%s: the failed machine %s loses its Node while the driver lists it: %+v\n%s", w.now, name, m, w.stored)
+func (w *world) free(name string, view gate.Member) {
+	m := w.vms[name]
+	if !m.undecidable {
+		w.checkUnused(name)
+	}
+	if len(view.Claims) > 0 && !view.Works() && m.gone.IsZero() && !m.undecidable {
+		w.t.Fatalf("%s: the failed machine %s loses its Node while it may run: %+v\n%s", w.now, name, m, w.stored)
 	}
 	if len(view.Claims) > 0 {
 		w.clearSlot(name)
@@ -472,6 +594,7 @@ func (w *world) clearSlot(name string) {
 func (w *world) evict(name string) {
 	for _, pod := range w.podsOn(name) {
 		pod.Spec.NodeName, pod.Status.Conditions[0].LastTransitionTime = "", metav1.NewTime(w.now)
+		pod.Status.Phase = v1.PodPending
 	}
 }
 
@@ -480,6 +603,7 @@ func (w *world) remove(name string) {
 	if m := w.vms[name]; m.volume && m.gone.IsZero() && !w.DeleteLocalVolumes {
 		w.t.Fatalf("%s: machine %s is deleted with a bound local volume: %+v\n%s", w.now, name, m, w.stored)
 	}
+	w.log("delete " + name)
 	w.deletes++
 	w.results[name] = DeleteFailed
 	if w.deleteFails || w.fault() {

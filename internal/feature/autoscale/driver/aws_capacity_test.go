@@ -102,7 +102,7 @@ func TestAWSDriverStartsNoSecondInstanceWhenTheCapacityReturns(t *testing.T) {
 			if tried, err := c.create("data"); tried != "alt/a" || err != nil {
 				t.Errorf("the repetition tried %q with the error %v, want only alt/a", tried, err)
 			}
-			must(t, c.driver.Delete(t.Context(), "machine"))
+			must(t, c.driver.remove(t.Context(), "machine"))
 			if left, err := os.ReadDir(os.Getenv("TMPDIR")); len(left) > 0 || err != nil {
 				t.Errorf("delete has left the files %v (%v)", left, err)
 			}

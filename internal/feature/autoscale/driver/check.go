@@ -39,7 +39,7 @@ func Check(ctx context.Context, path string, timeout time.Duration, out io.Write
 	d.Warn = func(message string) { fmt.Fprintf(out, "WARN  %s\n", message) }
 	created := false
 	create := func(ctx context.Context) error { created = true; return d.Create(ctx, name, checkUserData) }
-	remove := func(ctx context.Context) error { return d.Delete(ctx, name) }
+	remove := func(ctx context.Context) error { return d.remove(ctx, name) }
 	passed, skip := true, false
 	for _, r := range []rule{
 		{"list prints nothing for a pool without machines", true, func(ctx context.Context) error { return d.awaitList(ctx, 0) }},

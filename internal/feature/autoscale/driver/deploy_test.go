@@ -62,7 +62,7 @@ func TestQEMUDriver(t *testing.T) {
 	must(t, os.MkdirAll(filepath.Join(dir, d.Pool, "stale"), 0o700))
 	must(t, os.WriteFile(filepath.Join(dir, d.Pool, "stale/pid"), fmt.Append(nil, os.Getpid()), 0o600))
 	wantList(t, d)
-	must(t, d.Delete(t.Context(), "stale"))
+	must(t, d.remove(t.Context(), "stale"))
 }
 
 func TestHetznerDriverWithFakeCLI(t *testing.T) {
@@ -84,12 +84,12 @@ esac`)
 	}
 	must(t, os.WriteFile(filepath.Join(filepath.Dir(fake.Path), "servers"), []byte("none unlabeled\n"), 0o600))
 	wantList(t, d)
-	must(t, d.Delete(t.Context(), "unlabeled"))
+	must(t, d.remove(t.Context(), "unlabeled"))
 	if written(fake, "servers") != "" {
 		t.Error("delete misses a server that list omits")
 	}
 	must(t, os.WriteFile(filepath.Join(filepath.Dir(fake.Path), "down"), nil, 0o600))
-	if _, _, err := d.List(t.Context()); err == nil || d.Delete(t.Context(), "a") == nil {
+	if _, _, err := d.List(t.Context()); err == nil || d.remove(t.Context(), "a") == nil {
 		t.Error("the driver hides a failed request")
 	}
 }
@@ -171,7 +171,7 @@ esac`)
 			if got := written(fake, "started"); got != want {
 				t.Fatalf("the driver started %s, want %s", got, want)
 			}
-			must(t, d.Delete(t.Context(), "machine"))
+			must(t, d.remove(t.Context(), "machine"))
 		}
 	}
 	for _, bmc := range []string{"a", "b", "dead", "e"} {
@@ -281,7 +281,7 @@ func TestAWSDriverUnderIAMConditionsOnTagKeys(t *testing.T) {
 				t.Errorf("the user data is %q", got)
 			}
 			wantList(t, d, "a")
-			must(t, d.Delete(t.Context(), "a"))
+			must(t, d.remove(t.Context(), "a"))
 			wantList(t, d)
 		})
 	}
@@ -309,7 +309,7 @@ func TestAWSDriverUsesKeysWithoutASlashAndFindsTheOldOnes(t *testing.T) {
 	must(t, d.Create(t.Context(), "old", "data"))
 	wantList(t, d, "a-new", "both", "old")
 	for _, name := range []string{"a-new", "both", "old", "unlisted-old", "unlisted-new"} {
-		must(t, d.Delete(t.Context(), name))
+		must(t, d.remove(t.Context(), name))
 	}
 	if left := written(fake, "instances"); left != strings.TrimSpace(foreign) {
 		t.Errorf("the remaining instances are %q", left)
@@ -318,7 +318,7 @@ func TestAWSDriverUsesKeysWithoutASlashAndFindsTheOldOnes(t *testing.T) {
 		write("failing-key", prefix+"pool")
 		_, _, listErr := d.List(t.Context())
 		write("failing-key", prefix+"machine")
-		if listErr == nil || d.Delete(t.Context(), "a") == nil || d.Create(t.Context(), "a", "data") == nil {
+		if listErr == nil || d.remove(t.Context(), "a") == nil || d.Create(t.Context(), "a", "data") == nil {
 			t.Errorf("the driver hides a failed request for the keys %s*", prefix)
 		}
 	}
@@ -473,7 +473,7 @@ func TestAWSDriver(t *testing.T) {
 	if len(e.with("NextToken")) == 0 {
 		t.Error("list has requested no second page")
 	}
-	must(t, d.Delete(t.Context(), "a"))
+	must(t, d.remove(t.Context(), "a"))
 	wantList(t, d, "a-2")
 
 	// The driver now finds no instance, as right after a launch. moto ignores client tokens, so the test compares them.

@@ -12,6 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/link/join"
 )
 
@@ -43,8 +44,15 @@ func (d Driver) Create(ctx context.Context, name, userData string) error {
 	return err
 }
 
-// Delete removes the machine, if it exists. List may report the machine until the removal is complete.
-func (d Driver) Delete(ctx context.Context, name string) error {
+// Delete removes the permit's machine, if it exists. List may report the machine until the removal is complete.
+func (d Driver) Delete(ctx context.Context, permit gate.Permit) error {
+	if permit.Deletes() == "" {
+		return errors.New("the permit allows no deletion")
+	}
+	return d.remove(ctx, permit.Deletes())
+}
+
+func (d Driver) remove(ctx context.Context, name string) error {
 	_, err := d.call(ctx, "", "delete", name)
 	return err
 }

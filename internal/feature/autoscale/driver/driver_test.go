@@ -47,7 +47,7 @@ func TestCallPassesArgumentsEnvironmentAndUserData(t *testing.T) {
 	t.Setenv("CLOUD_KEY", "key")
 	d := script(t, `echo "$* $TOMBOLO_DRIVER_PROTOCOL $TOMBOLO_POOL $CLOUD_KEY [$(cat)]" >>calls`)
 	must(t, d.Create(t.Context(), "a", "data"))
-	must(t, d.Delete(t.Context(), "a"))
+	must(t, d.remove(t.Context(), "a"))
 	if got, want := written(d, "calls"), "create a 1 pool key [data]\ndelete a 1 pool key []"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -137,7 +137,7 @@ func TestTimeoutKillsProcessGroup(t *testing.T) {
 	d := script(t, hangingChild)
 	var err error
 	for d.Timeout = 100 * time.Millisecond; written(d, "child") == ""; d.Timeout *= 2 { // a busy machine starts the script late
-		err = d.Delete(t.Context(), "a")
+		err = d.remove(t.Context(), "a")
 	}
 	if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "driver delete a: killed after") || !strings.HasSuffix(err.Error(), "stderr: waiting") {
 		t.Errorf("got %v", err)

@@ -23,28 +23,21 @@ type Machine struct {
 	// Ready is when the node was first Ready. Settled is true once the scheduler has had time to use it.
 	Ready   time.Time `json:"ready,omitzero"`
 	Settled bool      `json:"settled,omitempty"`
-	// These are the times since which the machine has been missing from the driver's list, without a pool slot, NotReady, idle and cordoned.
-	// Each is zero while its condition is false.
-	Missing   time.Time `json:"missing,omitzero"`
-	Unclaimed time.Time `json:"unclaimed,omitzero"`
-	NotReady  time.Time `json:"notReady,omitzero"`
-	Idle      time.Time `json:"idle,omitzero"`
-	Cordoned  time.Time `json:"cordoned,omitzero"`
+	// LastNode is the Node of the last slot that the machine was seen to hold. Without it, the machine's protection is unknown.
+	LastNode string `json:"lastNode,omitempty"`
+	// These are the times since which the machine has been idle and cordoned. Each is zero while its condition is false.
+	Idle     time.Time `json:"idle,omitzero"`
+	Cordoned time.Time `json:"cordoned,omitzero"`
 	// Unlisted is true if the driver's list omitted the machine for minutes while its host was connected. Neither that list nor a
 	// successful delete then proves the machine gone, so the record stays until it is listed or an administrator removes the state.
 	Unlisted bool `json:"unlisted,omitempty"`
-	// Faulty is true if another machine proved that the pool works while this one was failing, so that this failure
-	// indicates no pool-wide outage.
-	Faulty bool `json:"faulty,omitempty"`
-	// Verified is when a leader last knew that the disconnected machine belongs to this cluster, and not to one that this cluster was
-	// restored from. It is zero while the host is connected.
+	// Verified is when a leader last knew that the machine belongs to this cluster, and not to one that this cluster was restored from.
+	// It is zero while the host is connected, until the deletion begins.
 	Verified time.Time `json:"verified,omitzero"`
 	// Reinstalled is when the pool was put back after its removal. It is zero once the host has connected since then.
 	Reinstalled time.Time `json:"reinstalled,omitzero"`
-	// Linked is about when the host last had a link, and Stopped since when the driver has reported the machine as powered off. Both are
-	// zero in a pool without ShutdownAfter.
-	Linked  time.Time `json:"linked,omitzero"`
-	Stopped time.Time `json:"stopped,omitzero"`
+	// Linked is about when the host last had a link. It is zero in a pool without ShutdownAfter.
+	Linked time.Time `json:"linked,omitzero"`
 	// Annotation is the protecting annotation that the Node last had, and Volumes are the bound volumes with data on the machine.
 	Annotation string   `json:"annotation,omitempty"`
 	Volumes    []string `json:"volumes,omitempty"`
@@ -62,6 +55,9 @@ type Machine struct {
 	// Delete is the backoff after the driver has failed to delete the machine.
 	Delete Retry `json:"delete,omitzero"`
 }
+
+// IsNew reports whether the machine is known never to have been Ready.
+func (m Machine) IsNew() bool { return m.Ready.IsZero() && !m.Adopted }
 
 // Protection returns why the machine may not be deleted in any state, or "".
 func (m Machine) Protection() string {

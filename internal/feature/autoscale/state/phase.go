@@ -5,8 +5,8 @@ package state
 
 import "time"
 
-// Phase is the stage of a machine's life. The effects of a step follow from the stored phases, so a change of phase is what cordons a
-// node or deletes a machine. Only the transitions in this file assign it.
+// Phase is the stage of a machine's life. The effects of a step follow from the stored phases, but a deletion also needs a permit
+// of package gate. Only the transitions in this file assign it.
 //
 //	            BeginDrain, BeginConsolidation
 //	NewMachine ──▶ running ───────────────────▶ draining
@@ -92,12 +92,12 @@ func (m *Machine) BeginDeletion() {
 	m.Phase = Deleting
 }
 
-// CancelDeletion keeps a machine that has turned out to be in use or protected. It clears Deleted, because any earlier
-// delete by the driver evidently had no effect.
+// CancelDeletion keeps a machine whose deletion has lost its proof. It clears Deleted, because any earlier delete evidently had no effect.
 func (m *Machine) CancelDeletion() {
 	if m.Phase != Deleting {
 		return
 	}
 	m.Phase = Running
+	m.Cordoned = time.Time{}
 	m.Deleted = false
 }

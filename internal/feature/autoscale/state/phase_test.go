@@ -60,7 +60,7 @@ func TestPhaseTransitions(t *testing.T) {
 		"cancelDeletion": {
 			transition: (*Machine).CancelDeletion,
 			from:       []Phase{Deleting},
-			want:       Machine{Phase: Running, Cordoned: epoch, Move: before.Move},
+			want:       Machine{Phase: Running, Move: before.Move},
 		},
 	} {
 		for _, from := range []Phase{Running, Draining, Deleting, unknown} {

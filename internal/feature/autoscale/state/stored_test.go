@@ -17,7 +17,7 @@ func TestStoredStateKeepsEveryField(t *testing.T) {
 		object := stored.Object[v1.ConfigMap](f, "tombolo-burst-autoscaler")
 		read, err := Parse(object)
 		f.Must(err)
-		f.Whole([]byte(object.Data["state"]), read)
+		f.Whole(stored.WithoutAutoscalerEvidence(t, []byte(object.Data["state"])), read)
 
 		machine, ok := read.Machines[path.Base(f.Glob("machines/*/*")[0])]
 		f.Equal("whether the driver's machine has been Ready", ok && !machine.Ready.IsZero(), true)

@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-package decide
+package gate
 
 import (
 	"testing"
@@ -15,8 +15,8 @@ func TestMemberWithoutItsLinkIsNeitherReadyNorLinked(t *testing.T) {
 	for _, reported := range []v1.ConditionStatus{v1.ConditionTrue, v1.ConditionFalse, v1.ConditionUnknown} {
 		ready := v1.NodeCondition{Type: v1.NodeReady, Status: reported, Reason: status.ReasonHostLinkDown}
 		m := Member{Node: &v1.Node{Status: v1.NodeStatus{Conditions: []v1.NodeCondition{ready}}}}
-		if m.ready() || m.linked() {
-			t.Errorf("with the status %s: ready = %t, linked = %t", reported, m.ready(), m.linked())
+		if m.Works() || m.Linked() {
+			t.Errorf("with the status %s: ready = %t, linked = %t", reported, m.Works(), m.Linked())
 		}
 	}
 }
