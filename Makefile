@@ -28,8 +28,10 @@ FUZZTIME ?= 3000x
 # The code whose coverage guides the fuzzer: by default all of it. In make test-release, only Tombolo's, so that the dependencies need no third build.
 FUZZ_COVERAGE ?= -fuzz Fuzz
 test-release: export FUZZ_COVERAGE = '-gcflags=github.com/tombolo-dev/tombolo/...=$(TOMBOLO_GCFLAGS) -d=libfuzzer'
-# Number of random histories. Their seeds are fixed, so Go may cache the result.
+# Numbers of random histories, the first for the engine. Their seeds are fixed, so Go may cache the result.
 HISTORIES ?= 3000
+AUTOSCALER_HISTORIES ?= 20000
+POOL_HISTORIES ?= 5000
 
 # Targets run serially even with -j, because they compete for CPU and network addresses.
 .NOTPARALLEL:
@@ -233,8 +235,10 @@ unit-quick: ## Unit tests without the race detector (PKG=./link/... ARGS='-run S
 	cd tools && $(UNIT_TEST) -short ./...
 
 .PHONY: histories
-histories: ## The scenario tests that make unit runs at a small size, at full size and without the race detector (HISTORIES=100000)
+histories: ## The random histories of the engine, the autoscaler and the pool at full size, without the race detector (HISTORIES=100000)
 	SCENARIO_RUNS=$(HISTORIES) go test -vet=off -timeout 0 -run 'RandomHistories|HangingProbe|FaultInOnePod|FaultAtEveryStep' $(ARGS) ./test/scenario
+	go test -vet=off -timeout 0 -run RandomHistories $(ARGS) ./internal/feature/autoscale/decide -histories $(AUTOSCALER_HISTORIES)
+	go test -vet=off -timeout 0 -cpu 1 -run RandomHistories $(ARGS) ./internal/feature/pool/node -histories $(POOL_HISTORIES)
 
 # The binaries stay in bin/fuzz, so that Go links only those that have changed.
 .PHONY: fuzz
