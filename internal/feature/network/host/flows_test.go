@@ -4,6 +4,7 @@
 package host_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -191,6 +192,27 @@ func checkAcknowledged(conn *net.TCPConn) error {
 		return fmt.Errorf("%d bytes are unacknowledged", bytes)
 	}
 	return errors.Join(controlErr, err)
+}
+
+func TestTurningTheNetworkOffDoesNotWaitForASlowReader(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	m, _, _, _ := startWithRemoteBackends(t)
+	s := m.newSession(1)
+	must(t, s.client.SetReadBuffer(4<<10))
+	_, err := s.server.Write(make([]byte, 100_000))
+	must(t, err)
+	m.eventually(func() error { return checkAcknowledged(s.server) })
+	must(t, errors.Join(s.server.SetLinger(0), s.server.Close()))
+	time.Sleep(time.Second) // nothing shows that the reset has reached the host, which holds it behind the data
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
+	defer cancel()
+	_, err = m.client.Configure(ctx, &networkpb.ConfigureRequest{})
+	must(t, err)
+	if _, err := io.Copy(io.Discard, s.client); !errors.Is(err, syscall.ECONNRESET) {
+		t.Errorf("got %v, want a reset", err)
+	}
 }
 
 // outage is the length of the interruptions that flows must outlast.
