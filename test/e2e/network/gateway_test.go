@@ -26,6 +26,7 @@ const (
 func testGateway(t *testing.T, cluster *framework.Fixture) {
 	m := testnet.StartMesh(t, cluster)
 	m.Step("host to host", testHostToHost)
+	m.Step("upload of a finished Job", testUploadOutlastsItsJob)
 	m.Step("no gateway", testNoGateway)
 	m.Step("NodePorts", testNodePorts)
 

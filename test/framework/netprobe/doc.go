@@ -17,6 +17,8 @@
 //	connect ADDRESS                   open a TCP connection and send nothing
 //	lookup tcp|udp NAME               resolve NAME over that transport, and print its addresses
 //	upload|download ADDRESS N         transfer N bytes and compare checksums; the sender half-closes the connection
+//	submit-slow|submit-busy ADDRESS N send N bytes to a server that reads 40 kB/s or is busy for 30 s, and exit once TCP has
+//	                                  acknowledged them; the server prints what it received
 //	stream-up|stream-down ADDRESS     transfer at a steady rate until stdin ends, and verify each byte; print when each chunk was sent
 //	                                  and received, in Unix ms, and finally the checksum
 //	reset ADDRESS                     check that a reset arrives as a reset, in both directions

@@ -64,6 +64,10 @@ func run(ctx context.Context, args []string) error {
 		return upload(args[1], int64(n[0]))
 	case signature{"download", 1, 1}:
 		return download(args[1], int64(n[0]))
+	case signature{"submit-slow", 1, 1}:
+		return submit(args[1], opTrickle, int64(n[0]))
+	case signature{"submit-busy", 1, 1}:
+		return submit(args[1], opBusy, int64(n[0]))
 	case signature{"pods", 1, 0}:
 		return listPods(ctx, args[1])
 	case signature{"load", 1, 3}:

@@ -40,6 +40,8 @@ const (
 	opVerify                    // verify a stream, and respond with the reports
 	opStream                    // send a stream until the client half-closes the connection
 	opSlowName                  // respond with the host name after slowTime
+	opTrickle                   // read slowly until the connection ends, and print the result
+	opBusy                      // read only after busyTime, and print the result
 )
 
 const socketBuffer = 128 << 10
@@ -166,6 +168,8 @@ func (s *server) handle(conn *net.TCPConn) error {
 		}
 	case opStream:
 		err = sendStream(conn, conn)
+	case opTrickle, opBusy:
+		collect(conn, r)
 	case opStall:
 		select {}
 	default:
