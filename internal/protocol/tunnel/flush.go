@@ -49,7 +49,8 @@ func (f *Flow) takeSourceGone() bool {
 
 // handleAbort applies the peer's abort. A flow that exceeded the memory limit must free its buffers, so it does not flush.
 func (f *Flow) handleAbort(reason networkpb.Reason) {
-	if !f.isStream() || f.discardsInput() || reason == networkpb.Reason_REASON_MEMORY_LIMIT {
+	receiverGone := f.local && reason == networkpb.Reason_REASON_UNKNOWN_SOURCE // a node of release 0.11 has no SourceGone
+	if !f.isStream() || f.discardsInput() || receiverGone || reason == networkpb.Reason_REASON_MEMORY_LIMIT {
 		f.fail(reason)
 		return
 	}

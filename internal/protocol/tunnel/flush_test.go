@@ -117,3 +117,14 @@ func TestReportsOfADeletedPodDoNotPileUp(t *testing.T) {
 		}
 	})
 }
+
+// A node of release 0.11 aborts the flow of a deleted pod.
+func TestNothingIsFlushedToADeletedPod(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		host := alone(t)
+		f := host.open(t, 1, holdPort)
+		host.deliver(abortFrame(f.id, networkpb.Reason_REASON_UNKNOWN_SOURCE))
+		wantFlushing(t, f, "toward the pod", false)
+		wantFlushing(t, flushing(t, StreamLimits, networkpb.Reason_REASON_UNKNOWN_SOURCE), "toward its server", true)
+	})
+}
