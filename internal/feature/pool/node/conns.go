@@ -9,13 +9,24 @@ import (
 	"net"
 
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
-	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 )
 
+// hostLinks has the connections of the slot's host. It is a reverse.Acceptor.
+type hostLinks interface {
+	Dial(context.Context) (net.Conn, error)
+	Lanes() *lanes.Hub
+	Connected() bool
+	Revoke()
+	Disconnect()
+}
+
+// acceptor lets an atomic.Pointer hold hostLinks.
+type acceptor struct{ hostLinks }
+
 // ClaimConns is the link.Acceptor of the node that runs for one claim.
 type ClaimConns struct {
-	acceptor *reverse.Acceptor
+	acceptor *acceptor
 	claimID  string
 }
 

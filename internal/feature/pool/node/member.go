@@ -15,6 +15,7 @@ import (
 
 	"github.com/containerd/errdefs"
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/semaphore"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
@@ -100,7 +101,7 @@ func New(o Options) *Member {
 		rejectLog: ratelog.New(o.Logger, o.Clock),
 	}
 	m := &Member{env: e}
-	m.slot = &slotState{env: e, changed: make(chan struct{}, 1)}
+	m.slot = &slotState{env: e, changed: make(chan struct{}, 1), refreshing: semaphore.NewWeighted(1)}
 	m.issuer = &issuer{env: e}
 	leaseChanged := make(chan struct{}, 1)
 	m.moves = &moves{env: e, slot: m.slot, issuer: m.issuer, changed: leaseChanged}
@@ -141,11 +142,15 @@ func (m *Member) Machine() store.MachineRecord { return m.slot.lastRead().Machin
 func (m *Member) Run(ctx context.Context) error {
 	defer m.o.Listener.Close()
 	defer m.o.PeerListener.Close()
+	return m.run(ctx, m.listen)
+}
+
+// run calls listen once the pod has its state.
+func (m *Member) run(ctx context.Context, listen func(context.Context) (stop func())) error {
 	defer m.startEvents(ctx)()
 	if !m.retry(ctx, "load the pool's state", m.load) {
 		return nil
 	}
-	downloads := newDownloads(m.env, m.issuer)
 	var background, watching sync.WaitGroup
 	defer background.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -156,27 +161,35 @@ func (m *Member) Run(ctx context.Context) error {
 	}
 	watching.Wait()
 	background.Go(func() { m.repairer.keepRepairing(ctx) })
-
-	routes := newRouter(m.env, &m.rollout.contacted, downloads.handler)
-	acceptor := reverse.Listen(reverse.Options{
-		Listener: routes.links, TLS: m.issuer.tlsConfig(m.moves.trustedCA), Check: m.authorizer.checkLink, Until: m.slot.until,
-		Explain: error.Error, Cloned: m.reportClone, Notice: m.moves.accepted,
-		Others: map[string]func(context.Context, *tls.Conn){joinproto.Protocol: m.requests.serveRequest},
-		Clock:  m.o.Clock, Logger: m.o.Logger, Registerer: m.o.Registerer,
-	})
-	defer acceptor.Close()
-	m.slot.acceptor.Store(acceptor)
-
-	var routing sync.WaitGroup
-	defer routing.Wait()
-	defer cancel()
-	routing.Go(func() { routes.run(ctx) })
-	routing.Go(func() { downloads.serve(ctx, routes.https) })
+	defer listen(ctx)()
 	if !m.retry(ctx, "inspect the slot's Node", m.rollout.begin) {
 		return nil
 	}
 	background.Go(func() { m.rollout.run(ctx) })
 	return m.runSlot(ctx)
+}
+
+// listen serves the hosts and the other pods until stop is called.
+func (m *Member) listen(ctx context.Context) (stop func()) {
+	downloads := newDownloads(m.env, m.issuer)
+	routes := newRouter(m.env, &m.rollout.contacted, downloads.handler)
+	links := reverse.Listen(reverse.Options{
+		Listener: routes.links, TLS: m.issuer.tlsConfig(m.moves.trustedCA), Check: m.authorizer.checkLink, Until: m.slot.until,
+		Explain: error.Error, Cloned: m.reportClone, Notice: m.moves.accepted,
+		Others: map[string]func(context.Context, *tls.Conn){joinproto.Protocol: m.requests.serveRequest},
+		Clock:  m.o.Clock, Logger: m.o.Logger, Registerer: m.o.Registerer,
+	})
+	m.slot.acceptor.Store(&acceptor{links})
+
+	ctx, cancel := context.WithCancel(ctx)
+	var routing sync.WaitGroup
+	routing.Go(func() { routes.run(ctx) })
+	routing.Go(func() { downloads.serve(ctx, routes.https) })
+	return func() {
+		cancel()
+		routing.Wait()
+		links.Close()
+	}
 }
 
 func (m *Member) load(ctx context.Context) error {

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
-	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
@@ -36,12 +36,12 @@ type slotState struct {
 	// report is nil until this process has polled for the host.
 	report atomic.Pointer[store.Report]
 	// acceptor is nil until the pod accepts connections.
-	acceptor atomic.Pointer[reverse.Acceptor]
+	acceptor atomic.Pointer[acceptor]
 
 	moves *moves
 
-	// refreshing orders the reads of the slot.
-	refreshing sync.Mutex
+	// refreshing orders the reads of the slot. Unlike a mutex, it lets a caller give up at its deadline.
+	refreshing *semaphore.Weighted
 
 	mu      sync.Mutex
 	current *store.Claim // as last read; never modified
@@ -89,8 +89,10 @@ func (s *slotState) refresh(ctx context.Context) error {
 
 // refreshWith is refresh with a further change to the slot, which returns true if it changed anything.
 func (s *slotState) refreshWith(ctx context.Context, change func(*store.Slot) bool) error {
-	s.refreshing.Lock()
-	defer s.refreshing.Unlock()
+	if err := s.refreshing.Acquire(ctx, 1); err != nil {
+		return err
+	}
+	defer s.refreshing.Release(1)
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
 	var now store.Slot
