@@ -290,6 +290,10 @@ func (m *Member) clearSlot(ctx context.Context, claim *store.Claim) error {
 	if err != nil {
 		return err
 	}
+	// No poll runs meanwhile that would create a lost Lease.
+	if err := m.slot.ensureLease(ctx); err != nil {
+		return err
+	}
 	if err := m.o.Store.Clear(ctx, m.o.Slot, claim.ID, found[m.o.Slot]); err != nil {
 		return err
 	}

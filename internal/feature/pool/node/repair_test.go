@@ -13,6 +13,8 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/link/join"
@@ -335,4 +337,20 @@ func TestMissingClaimIsRevokedAfterTheClockHasSteppedBack(t *testing.T) {
 	p.must(p.store.Free(t.Context(), 0, claimID, store.ReasonRevoked))
 	p.clock.Step(time.Hour)
 	p.requireRevoked(host)
+}
+
+func TestSlotWhoseLeaseIsLostWhileItIsFreedAdmitsANewHost(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	p.withPod()
+	p.createsLeases.Store(true)
+	p.whileStopped(0, func() { p.noWatch.Store(true) }) // a new list reports no deletion, as after a restore of etcd
+	p.published()
+	p.intercept("delete", "nodes", func(clienttesting.Action) (bool, runtime.Object, error) {
+		return false, nil, p.api.Tracker().Delete(coordinationv1.SchemeGroupVersion.WithResource("leases"), "ns", store.NodeName("state", 0))
+	})
+	p.must(p.store.Free(t.Context(), 0, p.slot(0).Claim.ID, store.ReasonRevoked))
+	p.advance("the slot is free", func() bool {
+		slot, err := p.store.Slot(t.Context(), 0)
+		return err == nil && slot.Phase() == store.PhaseFree
+	})
 }
