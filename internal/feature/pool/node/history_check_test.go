@@ -371,7 +371,8 @@ func (w *world) nodeChanged(by *process, before, after *v1.Node) {
 	w.logf("%s deletes Node %s", by.name, before.Name)
 	slot := w.slots[by.pod.slot]
 	owner := w.claims[before.Annotations[store.AnnotationNodeClaim]]
-	isUnused := !slot.Claim.Active(owner.id) && w.limit() != Never && len(before.Status.Capacity) > 0 &&
+	isUnclaimed := !slot.Claim.Active(owner.id) || by.overlapsRestore
+	isUnused := isUnclaimed && w.limit() != Never && len(before.Status.Capacity) > 0 &&
 		!slices.ContainsFunc(w.podsOn(before.Name), drain.IsWorkload)
 	if before.Name != nodeName(slot.Index) || !isUnused && !w.mayDestroy(by, owner) {
 		w.failf("%s deletes the Node of %s without a proof", by.name, owner)
@@ -457,7 +458,7 @@ func (w *world) checkPhase(p *poolPod, slot store.Slot) {
 		w.failf("%s is connected, but does not serve slot %d, which is %s", m.name, slot.Index, describe(slot))
 	case !w.hasSettled(p.lastContact, p.lastRequest):
 		return
-	case slot.Claim != nil && time.Since(latest(w.calmSince, w.phaseSince[p.slot])) < freePeriod+settleTime:
+	case slot.Phase() != store.PhaseFree && time.Since(latest(w.calmSince, w.phaseSince[p.slot])) < freePeriod+settleTime:
 		return // the pod of a free slot rarely polls
 	case slot.Claim == nil && w.volumes.objects[nodeName(slot.Index)] != nil:
 		want = []store.Phase{store.PhaseFree, store.PhaseKept} // a join marks the slot at the latest

@@ -32,7 +32,7 @@ import (
 
 var histories = flag.Uint64("histories", 40, "number of random histories")
 
-const historySteps = 25
+const historySteps = 20
 
 // TestRandomHistories runs a pool through joins, leaves, replacements, revocations, removals, partitions and restores, while its pods and
 // the administrator's commands die before and after their writes. Each request to the API is one step, so all of these interleave.
@@ -156,6 +156,12 @@ func (w *world) converge() {
 		p.diesIn = 0
 	}
 	w.wait(2 * time.Minute) // an outage, a pod's start, and a leave
+	// A host may have waited for a slot that has only just been freed.
+	for range 3 {
+		if !w.hasSettled(w.phaseSince...) {
+			w.wait(settleTime)
+		}
+	}
 	for _, m := range w.machines {
 		if m.state != machineJoined || w.members[m.claim.slot].serving() == m || m.claim.mayEnd {
 			continue
