@@ -84,9 +84,7 @@ func requireFailure(f *framework.Fixture, victim string, webSockets []bool, kill
 			}
 			waits[fmt.Sprintf("kubectl %s (WebSocket: %v)", args[0], enabled)] = func() error {
 				_, _ = io.Copy(io.Discard, stdout)
-				err := cmd.Wait()
-				f.Log(victim, args[0], enabled, err, stderr.String())
-				return err
+				return cmd.Wait()
 			}
 		}
 	}
@@ -140,9 +138,8 @@ func logOpener(f *framework.Fixture, pod *v1.Pod) func() io.Reader {
 		url := fmt.Sprintf("https://%s/containerLogs/%s/%s/main", address, pod.Namespace, pod.Name)
 		request, err := http.NewRequestWithContext(f.Context(), http.MethodGet, url, nil)
 		framework.Must(f.T, err)
-		response, err := client.Do(request) //nolint:bodyclose // closed by the cleanup
+		response, err := client.Do(request) //nolint:bodyclose // the end of the test cancels the request
 		framework.Must(f.T, err)
-		f.Cleanup(func() { _ = response.Body.Close() })
 		if _, err := io.ReadFull(response.Body, make([]byte, 1)); err != nil || response.StatusCode != http.StatusOK {
 			f.Fatalf("got %s, %v", response.Status, err)
 		}
