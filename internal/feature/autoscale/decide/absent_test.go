@@ -152,3 +152,15 @@ func TestStoredDeletionPermitsNothing(t *testing.T) {
 	w.run(time.Hour)
 	w.expectCalls("before the next releaseAfter", 3, 0)
 }
+
+func TestMachinesThatAreReclaimedInTurnVanish(t *testing.T) {
+	w, machines := fleetWorld(t, 8)
+	for _, m := range machines {
+		w.destroy(m)
+		m.hidden = w.now // the list lacks it while it still looks linked
+		w.run(time.Minute)
+	}
+	if machines[0].node {
+		t.Errorf("the first machine still has its Node\n%s", w.stored)
+	}
+}

@@ -277,6 +277,24 @@ func TestNextLeaderCompletesTheDeletionOfAnIdleMachine(t *testing.T) {
 	w.expect("after the restart", 0, 0)
 }
 
+func TestMissingTokenIsAProofOnlyIfItWasSeenUnused(t *testing.T) {
+	for _, seen := range []bool{true, false} {
+		w := newWorld(t, 1)
+		w.broken = true
+		w.addPods(1, "1")
+		w.run(time.Minute)
+		name := w.alive()[0]
+		w.pods, w.vms[name].token = nil, false
+		if !seen {
+			w.restart()
+		}
+		w.run(time.Hour)
+		if deleted, named := w.destroyed == 1, w.last.Stranded[name] != ""; deleted != seen || named == seen {
+			t.Errorf("seen = %t: deleted = %t, and named by an alert = %t", seen, deleted, named)
+		}
+	}
+}
+
 func TestFailingDeleteBacksOff(t *testing.T) {
 	w, _ := busyWorld(t)
 	w.pods, w.deleteFails = nil, true

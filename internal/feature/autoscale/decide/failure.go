@@ -4,6 +4,8 @@
 package decide
 
 import (
+	"cmp"
+
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
@@ -47,7 +49,7 @@ func (d *decision) follow(m *gate.Machine) {
 	case m.Phase == state.Deleting:
 		if !proven && !d.in.inFlight(m) && (!m.Deleted || m.View.Works()) {
 			m.CancelDeletion()
-			d.plan.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because the reason no longer holds", m.Name)
+			d.plan.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because %s", m.Name, cmp.Or(m.Obstacle.Why, "it is in service"))
 		}
 	case proven && m.Proof.Reason != gate.ReasonDrained:
 		m.BeginDeletion()

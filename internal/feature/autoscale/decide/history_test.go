@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"flag"
 	"fmt"
+	"maps"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -41,7 +42,10 @@ func TestRandomHistories(t *testing.T) {
 
 			size := h.sum(func(w *world) int { return w.Max })
 			h.pods = h.pools[0].addPods(size, "3")
-			h.runUntil(func(w *world) bool { return !w.anyVM(w.isStillDisturbed) })
+			h.runUntil(func(w *world) bool {
+				return !slices.ContainsFunc(slices.Collect(maps.Values(w.vms)), w.isStillDisturbed)
+			})
+			h.run(gate.NoticeTime + time.Minute) // the last leader verifies its machines
 			h.checkPodsAreServed(t)
 			h.settle(func(w *world) bool { return len(w.podsOn("")) == 0 && len(w.alive()) == w.Max })
 			h.each(func(w *world) { w.expect("after the faults", w.Max, 0) })

@@ -490,7 +490,7 @@ func (w *world) countLies(o Observation) {
 		} else if o.ListedAt.Equal(w.now) {
 			m.lies++
 		}
-		m.undecidable = m.undecidable || m.used && m.lies >= vanishLists && w.now.Sub(m.lyingSince) >= vanishTime
+		m.undecidable = m.undecidable || m.lies >= vanishLists && w.now.Sub(m.lyingSince) >= vanishTime
 	}
 }
 

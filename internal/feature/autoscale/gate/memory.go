@@ -35,6 +35,8 @@ type Memory struct {
 // evidence is the Memory of one machine.
 type evidence struct {
 	owned bool
+	// unused is true if the machine's token was unused when it was last seen.
+	unused bool
 	// failedAt is when failing began, which counts while the machine does not work. blamed is the part that counts against the machine.
 	failedAt        time.Time
 	failing, blamed count
@@ -84,6 +86,9 @@ func (j *judge) observe(machines []*Machine) time.Duration {
 		if gap {
 			m.evidence = evidence{owned: m.owned}
 		}
+		if m.View.Token {
+			m.unused = !m.View.Used
+		}
 		if m.failing == 0 {
 			m.failedAt = j.Now
 		}
@@ -99,14 +104,14 @@ func (j *judge) lacks(m *Machine) bool { return !j.Listed[m.Name] && m.Appears.I
 
 // observeList counts what the list shows. elapsed is the time since the previous step's list, which may be the same.
 func (j *judge) observeList(m *Machine, elapsed time.Duration, incomplete bool) {
-	if elapsed > maxListGap || incomplete {
-		m.omitted = 0
-	}
 	if elapsed > maxListGap {
-		m.unlisted, m.stopped = 0, 0
+		m.omitted, m.unlisted, m.stopped = 0, 0, 0
 	}
-	linked := m.View.Linked()
-	m.omitted.observe(j.lacks(m) && !linked, min(elapsed, maxStep))
+	linked, trusted := m.View.Linked(), min(elapsed, maxStep)
+	if incomplete { // a reset would never let a count end in a large pool whose machines are reclaimed in turn
+		trusted = 0
+	}
+	m.omitted.observe(j.lacks(m) && !linked, trusted)
 	m.unlisted.observe(j.lacks(m) && linked && !m.Deleted, min(elapsed, maxStep))
 	m.stopped.observe(j.Stopped[m.Name] && !linked, min(elapsed, maxGap))
 	m.Unlisted = !j.Listed[m.Name] && (m.Unlisted || m.unlisted.reached(NoticeTime))
@@ -122,7 +127,7 @@ func (j *judge) observeOwner(m *Machine) {
 	reported := linked && heartbeat.After(j.Memory.Since)
 	corrected := j.lasted(j.Memory.Since, NoticeTime) && (linked || m.View.WasConnected)
 	inherited := m.Verified.After(j.Memory.Since.Add(-recentTime))
-	invited := m.View.Token && !m.View.Used && m.View.Expires.After(j.Memory.Since)
+	invited := m.unused && m.View.Expires.After(j.Memory.Since)
 	m.owned = m.owned || reported || corrected || (inherited || invited) && m.Reinstalled.IsZero()
 	switch {
 	case j.ShutdownAfter == 0:

@@ -3,6 +3,8 @@
 
 package gate
 
+import "github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
+
 // Cause is why a machine costs money although it does no work and is not being deleted. It is the label "cause" of a metric.
 type Cause string
 
@@ -29,7 +31,7 @@ func (j *judge) veto(m *Machine) Obstacle {
 	case !m.owned && !j.isOff(m):
 		return j.unverified(m)
 	case !m.knowsNode() && m.mayHaveJoined():
-		return Obstacle{Unverified, "its record is lost, and it has no slot, so it may hold data" + deleteByHand}
+		return Obstacle{Unverified, "its record is lost or outdated, and it has no slot, so it may hold data" + deleteByHand}
 	case m.Protected() && len(view.Claims) == 0:
 		return Obstacle{NotReady, "it has no slot, and stays unless it is deleted in the cloud, because " + m.Protection()}
 	case m.Protected() && !view.Works():
@@ -62,9 +64,11 @@ func (j *judge) unverified(m *Machine) Obstacle {
 // knowsNode reports whether the record has seen the machine's Node. Releases before 0.12 stored only when that was first Ready.
 func (m *Machine) knowsNode() bool { return m.LastNode != "" || !m.Ready.IsZero() }
 
-// mayHaveJoined is false for a machine whose token is or was unused.
+// mayHaveJoined is false only if the machine's token is unused, was unused when it was deleted, or was never created. A missing token
+// alone proves none of these, because the Secret may have been lost.
 func (m *Machine) mayHaveJoined() bool {
-	return m.knowsNode() || m.Adopted || m.View.Used || m.View.Freed
+	unused := m.unused || !m.View.Token && (m.CreateFailed || m.Phase == state.Deleting)
+	return !unused || m.knowsNode() || m.Adopted || m.View.Freed
 }
 
 // mayBeInUse reports whether a machine without a slot may be the unidentified host of a Node that still runs workloads.
