@@ -15,7 +15,7 @@
 // before that.
 //
 // A link has one tunnel for the pods' TCP flows, and one for UDP, ICMP and DNS, so that these do not queue behind bulk TCP. Image pulls
-// through the cluster have a third tunnel, and exec, attach and port-forward share a fourth.
+// through the cluster have a third tunnel, and exec, attach, port-forward and logs share a fourth.
 //
 // # Buffers
 //
