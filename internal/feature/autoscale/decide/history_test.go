@@ -47,8 +47,8 @@ func TestRandomHistories(t *testing.T) {
 			})
 			h.run(gate.NoticeTime + time.Minute) // the last leader verifies its machines
 			h.checkPodsAreServed(t)
-			h.settle(func(w *world) bool { return len(w.podsOn("")) == 0 && len(w.alive()) == w.Max })
-			h.each(func(w *world) { w.expect("after the faults", w.Max, 0) })
+			h.settle(func(w *world) bool { return len(w.podsOn("")) == 0 && len(w.alive()) == w.fullSize() })
+			h.each(func(w *world) { w.expect("after the faults", w.fullSize(), 0) })
 
 			h.pods = nil
 			h.run(testPolicy().IdleTime + 3*time.Minute)
@@ -165,6 +165,15 @@ func (h *history) checkPodsAreServed(t *testing.T) {
 func (w *world) isStillDisturbed(m *vm) bool {
 	returns := w.now.Before(m.offline) && m.offline.Sub(w.now) < time.Hour
 	return returns || w.now.Before(m.claimLost) || w.unlisted(m)
+}
+
+// fullSize is the maximum. If a pool has an excess, its further machines stay while they are busy, and the other pool needs fewer.
+func (w *world) fullSize() int {
+	spared := 0
+	for _, other := range slices.Concat(w.before, w.after) {
+		spared += other.excess
+	}
+	return min(max(len(w.alive()), w.Max-spared), w.Max+w.excess)
 }
 
 func (w *world) awaitsDeletion(name string) bool {

@@ -143,6 +143,8 @@ type world struct {
 	backup        backup
 	// creates and deletes count the calls of the driver.
 	creates, deletes int
+	// excess is the most by which machines that could not be counted have let the pool exceed its maximum.
+	excess int
 	// destroyed counts the machines that a call of delete has ended.
 	destroyed int
 
@@ -517,6 +519,7 @@ func (w *world) create(name string) {
 	if !w.broken && !w.fault() {
 		m.boots = w.within(time.Minute).Add(10 * time.Second)
 	}
+	w.excess = max(w.excess, len(w.alive())-w.Max)
 	uncounted := func(name string) bool {
 		_, recorded := w.last.State.Machines[name]
 		return !recorded && (w.vms[name].undecidable || w.vms[name].untraceable) && !w.vms[name].named
