@@ -198,8 +198,10 @@ func (w *world) lackOfProof(by *process, c *claimRecord, reason string) string {
 		return unless(c.machine != nil && c.machine.leaves, "its machine has not requested that")
 	case reason == store.ReasonReplaced:
 		return unless(c.successor != nil, "it has no successor")
+	case w.secret.freed.All.After(c.created): // also a join that overlaps the revocation of all hosts
+		return ""
 	case c.machine == nil:
-		return unless(w.secret.freed.All.After(c.created), "nobody has revoked it")
+		return "nobody has revoked it"
 	}
 	failedJoin := c.machine.claim != c
 	joinedInAGap := !c.served && !w.restored.IsZero()
@@ -416,7 +418,12 @@ func (w *world) checkServing(p *poolPod, m *machine) {
 	}
 	for _, pod := range w.podsOn(nodeName(p.slot)) {
 		// A restore can bring back the pods of a former machine.
-		if runner := w.runners[pod.Name]; runner != nil && runner != m && pod.CreationTimestamp.After(w.restored) {
+		runner := w.runners[pod.Name]
+		if runner == nil || runner == m || !pod.CreationTimestamp.After(w.restored) {
+			continue
+		}
+		// If it brings back a replaced machine, the new one's certificate revokes that again, and deletes no pod.
+		if runner.claim.successor != m.claim || w.restored.Before(m.claim.created) {
 			w.failf("%s inherits %s of %s", m.name, pod.Name, runner.name)
 		}
 	}

@@ -218,6 +218,7 @@ func (m *Member) load(ctx context.Context) error {
 // runSlot serves one claim after another.
 func (m *Member) runSlot(ctx context.Context) error {
 	// The slot cannot be claimed until it has an address.
+	m.slot.recreated.Store(false)
 	if !m.retry(ctx, "inspect the Node of a free slot", m.repairer.inspectFreeSlot) {
 		return nil
 	}
@@ -228,6 +229,10 @@ func (m *Member) runSlot(ctx context.Context) error {
 	m.o.Logger.Info("Accepting hosts", "pool", m.o.Pool, "node", m.node.name, "address", m.o.Listener.Addr().String())
 	for ctx.Err() == nil {
 		claim := m.slot.claim()
+		if claim == nil && m.slot.recreated.Swap(false) {
+			m.retry(ctx, "inspect the Node of a free slot", m.repairer.inspectFreeSlot)
+			continue
+		}
 		if claim == nil {
 			m.slot.poll(ctx, m.volumes.review(ctx))
 			continue

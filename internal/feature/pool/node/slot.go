@@ -33,6 +33,8 @@ type slotState struct {
 	changed chan struct{}
 	// published is true once the slot may be claimed.
 	published atomic.Bool
+	// recreated is true from the creation of a missing Lease until the slot's Node is inspected. That Lease may have had a claim.
+	recreated atomic.Bool
 	// report is nil until this process has polled for the host.
 	report atomic.Pointer[store.Report]
 	// acceptor is nil until the pod accepts connections.
@@ -79,6 +81,8 @@ func (s *slotState) ensureLease(ctx context.Context) error {
 		return err
 	}
 	s.o.Logger.Info("Created the slot's missing Lease", "node", s.node.name)
+	s.recreated.Store(true)
+	wakeup.Send(s.changed)
 	return nil
 }
 
