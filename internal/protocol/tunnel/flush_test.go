@@ -91,6 +91,34 @@ func TestFlushEndsSoonerForAReceiverThatOnlyWrites(t *testing.T) {
 	})
 }
 
+func TestFlushOutlastsASlowReceiverThatAlsoWrites(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		accepted := make(chan *Flow)
+		host, _ := connect(t, StreamLimits, StreamLimits, func(f *Flow) {
+			accepted <- f
+			<-f.Context().Done()
+		})
+		f := host.open(t, 1, holdPort)
+		receiver := <-accepted
+		const fast = 4 << 20
+		go func() { _ = f.Send(make([]byte, 4*fast)) }()
+		reader := &Reader{Flow: receiver}
+		if _, err := io.CopyN(io.Discard, reader, fast); err != nil { // the window grows
+			t.Fatal(err)
+		}
+		synctest.Wait()
+		f.discardInput()
+		for range flushWritingSweeps / 2 {
+			_, _ = receiver.Receive()
+			for range 10 {
+				_ = receiver.Send([]byte("progress"))
+				elapse(sweepPeriod)
+			}
+		}
+		wantFlushing(t, f, "while the receiver reads", true)
+	})
+}
+
 func TestFlushObeysTheLimitOfStalledFlows(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		wantFlushing(t, flushing(t, StreamLimits, networkpb.Reason_REASON_MEMORY_LIMIT), "beyond the peer's limit", false)

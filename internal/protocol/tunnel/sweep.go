@@ -54,6 +54,7 @@ func (s *Session) sweep() (watches []func()) {
 		if f.outlastsPeer() {
 			s.responsive() // the ping shows the peer that it must not close the tunnel yet
 		}
+		f.reportProgress()
 		f.releaseUnusedCredit()
 		f.sent = 0
 	}
@@ -64,6 +65,14 @@ func (s *Session) sweep() (watches []func()) {
 		s.out.control(&networkpb.Frame{Kind: &networkpb.Frame_Report{Report: report}})
 	}
 	return watches
+}
+
+// reportProgress returns the credit of a reader that lags behind. A quarter of a large window could take it so long that the sender would
+// count the flow as stalled, or end its flush.
+func (f *Flow) reportProgress() {
+	if f.buffered > 0 && f.unreturned > 0 {
+		f.resize(f.window)
+	}
 }
 
 // releaseUnusedCredit returns the credit beyond initialWindow if the flow has sent nothing since the last sweep.
