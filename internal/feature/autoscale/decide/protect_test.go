@@ -265,3 +265,17 @@ func TestAnnotationProtectsAMachineWhoseClaimIsLost(t *testing.T) {
 	w.expectCalls("after the join timeout", 3, 0)
 	w.expectReason(name, annotationScaleDownDisabled)
 }
+
+func TestGoneMachineWhoseNodeWasNeverSeenIsNotDeleted(t *testing.T) {
+	w := newWorld(t, 1)
+	w.addPods(1, "1")
+	w.run(20 * time.Second)
+	m := w.vms[w.alive()[0]]
+	w.pods, m.claimLost = nil, w.now.Add(forever)
+	w.run(2 * time.Minute)
+	m.protected, w.listEmpty = true, true
+	w.run(time.Hour)
+	if w.deletes > 0 || len(w.last.State.Machines) > 0 {
+		t.Errorf("after %d calls of delete, the state is %s", w.deletes, w.stored)
+	}
+}

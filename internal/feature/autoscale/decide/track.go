@@ -80,7 +80,7 @@ func (t *tracker) trackDriver(m *gate.Machine) {
 	m.Listed = m.Listed || listed
 }
 
-// trackNode records when a machine first became Ready, and since when it has been cordoned or idle.
+// trackNode records whether a machine has joined, when it first became Ready, and since when it has been cordoned or idle.
 func (t *tracker) trackNode(m *gate.Machine) {
 	view := m.View
 	if m.Ready.IsZero() && view.Works() && m.Phase == state.Running {
@@ -89,6 +89,7 @@ func (t *tracker) trackNode(m *gate.Machine) {
 		bootTime := t.in.Now.Sub(m.Created).Round(time.Second)
 		t.plan.notify(v1.EventTypeNormal, "MachineReady", "Machine %s is node %s after %s", m.Name, view.Node.Name, bootTime)
 	}
+	m.Joined = m.Joined || view.Used
 	m.Cordoned = t.in.since(m.Phase != state.Running && view.Node != nil && view.Node.Spec.Unschedulable, m.Cordoned)
 	// The informer knows when the last workload ended. An older time may be that of an earlier workload, because its handler runs late.
 	if m.Idle.IsZero() && !t.in.lasted(view.LastBusy, Period) {

@@ -68,7 +68,7 @@ func (m *Machine) knowsNode() bool { return m.LastNode != "" || !m.Ready.IsZero(
 // alone proves none of these, because the Secret may have been lost.
 func (m *Machine) mayHaveJoined() bool {
 	unused := m.unused || !m.View.Token && (m.CreateFailed || m.Phase == state.Deleting)
-	return !unused || m.knowsNode() || m.Adopted || m.View.Freed
+	return !unused || m.Joined || m.knowsNode() || m.Adopted || m.View.Freed
 }
 
 // mayBeInUse reports whether a machine without a slot may be the unidentified host of a Node that still runs workloads.

@@ -23,6 +23,8 @@ type Machine struct {
 	// Ready is when the node was first Ready. Settled is true once the scheduler has had time to use it.
 	Ready   time.Time `json:"ready,omitzero"`
 	Settled bool      `json:"settled,omitempty"`
+	// Joined is true once a host has been seen to use the machine's token, which the pool forgets with the token.
+	Joined bool `json:"joined,omitempty"`
 	// LastNode is the Node of the last slot that the machine was seen to hold. Without it, the machine's protection is unknown.
 	LastNode string `json:"lastNode,omitempty"`
 	// These are the times since which the machine has been idle and cordoned. Each is zero while its condition is false.
