@@ -55,7 +55,7 @@ func TestNewPodThatRequestsNetworksWaitsForMultus(t *testing.T) {
 		w.api.create(testPod("old", networks))
 		w.eventually("the old pod runs", 10*time.Second, w.running("old"))
 		var multus atomic.Bool
-		w.admit = admission.Handlers{agents.MultusHandler(func() (bool, bool) { return true, true }, func() (bool, bool) { return multus.Load(), true })}
+		w.admit = admission.Handlers{agents.MultusHandler(func() (bool, bool) { return true, true }, multus.Load)}
 		w.restart()
 		w.api.create(testPod("new", networks))
 		w.api.create(testPod("deleted", networks))

@@ -47,7 +47,7 @@ func TestStatusCountsReadyPodsAndExplainsFailedPulls(t *testing.T) {
 		running("crash", v1.ConditionFalse, &v1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}),
 		running("typo", v1.ConditionFalse, &v1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "not found"}),
 	}})
-	if *got.Ready != 1 || got.Total != 3 || len(got.PullFailures) != 1 || !strings.HasSuffix(got.PullFailures["shop/typo"], "not found") {
-		t.Errorf("%d pods are ready in %+v", *got.Ready, got)
+	if got.Ready != 1 || got.Total != 3 || len(got.PullFailures) != 1 || !strings.HasSuffix(got.PullFailures["shop/typo"], "not found") {
+		t.Errorf("%d pods are ready in %+v", got.Ready, got)
 	}
 }
