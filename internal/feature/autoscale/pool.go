@@ -11,7 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
-	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript" //nolint:depguard // only names the result of Store.Invite
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 )

@@ -127,7 +127,10 @@ func TestNodeLogBeyondTheBudgetIsWholeOrFails(t *testing.T) {
 				o.HostServices = hostServices(t, func(s grpc.ServiceRegistrar) { nodelogspb.RegisterNodeLogsServiceServer(s, logs) })
 				o.ReserveCall = func() (func(), bool) { return nil, false }
 			})
-			resp := must(b.client(t, "admin", nil).Get(b.url + "/logs/syslog"))
+			resp, err := b.client(t, "admin", nil).Get(b.url + "/logs/syslog")
+			if err != nil {
+				t.Fatal(err)
+			}
 			defer resp.Body.Close()
 			got, err := io.ReadAll(resp.Body)
 			if !bytes.HasPrefix(content, got) || (err == nil) != (rotateAt == 0) || logs.calls.Load() < 3 {

@@ -5,6 +5,7 @@ package nodestatus
 
 import (
 	"errors"
+	"maps"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -30,9 +31,7 @@ func formerNode() *v1.Node {
 	node.Spec.Taints = nil
 	node.Annotations[claimAnnotation] = "former"
 	node.Annotations["tombolo.dev/csi-topology"] = `{"version":1,"labels":{"csi-zone":"a","rack":"1","region":"eu"}}`
-	for key, value := range map[string]string{"csi-zone": "a", "rack": "2", "region": "eu", "wave": "canary"} {
-		node.Labels[key] = value
-	}
+	maps.Copy(node.Labels, map[string]string{"csi-zone": "a", "rack": "2", "region": "eu", "wave": "canary"})
 	return node
 }
 

@@ -296,13 +296,21 @@ func (w *world) readState() state.State {
 }
 
 func (w *world) observe() Observation {
-	o := Observation{Results: w.results, Memory: w.memory, ListedAt: w.now, Now: w.now, Members: map[string]gate.Member{}, FreeSlots: w.slots, Pending: w.podsOn("")}
-	o.Installation = w.installation
-	o.Kept = w.kept
-	o.Stopped = map[string]bool{}
-	o.Unclaimed = map[string]*v1.Node{}
-	o.State = w.readState()
-	o.Order = Order{Before: peers(w.before), After: peers(w.after), Own: w.last.Offer, Since: w.memory.Since}
+	o := Observation{
+		State:        w.readState(),
+		Results:      w.results,
+		Installation: w.installation,
+		Memory:       w.memory,
+		ListedAt:     w.now,
+		Stopped:      map[string]bool{},
+		Now:          w.now,
+		Members:      map[string]gate.Member{},
+		FreeSlots:    w.slots,
+		Kept:         w.kept,
+		Unclaimed:    map[string]*v1.Node{},
+		Pending:      w.podsOn(""),
+		Order:        Order{Before: peers(w.before), After: peers(w.after), Own: w.last.Offer, Since: w.memory.Since},
+	}
 	if !w.listFails && !w.fault() {
 		o.Listed = map[string]bool{}
 	}

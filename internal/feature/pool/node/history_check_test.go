@@ -322,8 +322,7 @@ func (w *world) isLegal(by *process, from, to store.Slot) bool {
 	switch {
 	case after.Vacant() && (before == store.PhaseFreeing || before.Active() && by.overlapsRestore && w.claims[from.Claim.ID].mayEnd):
 		w.claims[from.Claim.ID].ended.knownTo[by.pod] = true
-		isClean := w.nodes.objects[nodeName(to.Index)] == nil && len(w.podsOn(nodeName(to.Index))) == 0
-		return by.pod != nil && by.pod.slot == to.Index && (isClean || by.overlapsRestore)
+		return by.pod != nil && by.pod.slot == to.Index && (w.isClean(to) || by.overlapsRestore)
 	case after.Vacant():
 		return before.Vacant()
 	case before.Vacant() || from.Claim.ID != to.Claim.ID: // the pod restores a lost claim
@@ -333,6 +332,12 @@ func (w *world) isLegal(by *process, from, to store.Slot) bool {
 		return w.autoscaled && (before.Offline() || !w.restored.IsZero())
 	}
 	return after == store.PhaseFreeing || before.Active() && (before == store.PhaseLost) == (after == store.PhaseLost)
+}
+
+// isClean reports whether a slot has neither a Node nor a pod.
+func (w *world) isClean(slot store.Slot) bool {
+	name := nodeName(slot.Index)
+	return w.nodes.objects[name] == nil && len(w.podsOn(name)) == 0
 }
 
 // isRetired reports whether the Lease has shown the end of a claim, and no restore can have undone that.

@@ -183,7 +183,7 @@ func (w *world) converge() {
 	w.useCertificate()
 	w.wait(tickPeriod)
 	for _, slot := range w.slots {
-		if name := nodeName(slot.Index); slot.Phase() != store.PhaseFree || w.nodes.objects[name] != nil || len(w.podsOn(name)) > 0 {
+		if slot.Phase() != store.PhaseFree || !w.isClean(slot) {
 			w.failf("after the revocation of all hosts, slot %d is %s, or its Node or a pod remains", slot.Index, describe(slot))
 		}
 	}
