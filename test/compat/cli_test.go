@@ -29,7 +29,7 @@ var (
 
 // sampleValues has a valid value for each flag type.
 var sampleValues = map[string]string{
-	"": "true", "duration": "1s", "int": "1", "int32": "1", "string": "x", "strings": "x,y", "stringToString": "x=y",
+	"": "true", "duration": "1s", "int": "1", "int32": "1", "uint16": "1", "string": "x", "strings": "x,y", "stringToString": "x=y",
 }
 
 // hiddenAliases are the flag aliases that the released manual shows, and the help does not list.
