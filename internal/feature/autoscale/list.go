@@ -26,7 +26,7 @@ type listing struct {
 	follows map[*call]bool
 	// machines, which is nil if the call has failed, and stopped may be read once it has ended.
 	machines, stopped map[string]bool
-	// reported is true once the metrics show whether the list is incomplete.
+	// reported is true once the metrics have counted the list as incomplete.
 	reported bool
 }
 

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -240,8 +241,9 @@ func (s *scaler) report(now time.Time, p decide.Plan) {
 		s.metrics.setStranded(p.Stranded)
 	}
 	s.metrics.joinFailures.Add(float64(p.JoinFailures))
-	if list := s.lists.last; !list.reported {
-		s.metrics.driverErrors.WithLabelValues(verbList).Add(float64(p.ListErrors))
+	incomplete := slices.Contains(slices.Collect(maps.Values(p.Stranded)), gate.Unlisted)
+	if list := s.lists.last; incomplete && !list.reported {
+		s.metrics.driverErrors.WithLabelValues(verbList).Inc()
 		list.reported = true
 	}
 	for _, n := range p.Notices {

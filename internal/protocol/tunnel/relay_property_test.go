@@ -154,7 +154,7 @@ func (tr transfer) violation(s sent, r received) error {
 	case !bytes.HasPrefix(sampleData()[:s.written], r.data):
 		return errors.New("the data is corrupt")
 	case errors.Is(r.err, os.ErrDeadlineExceeded):
-		return errors.New("the receiver was not told of the end")
+		return errors.New("the receiver saw no end")
 	case len(r.data) < s.acknowledged:
 		return fmt.Errorf("%d of %d acknowledged bytes arrived", len(r.data), s.acknowledged)
 	case r.err == nil && !whole:

@@ -67,7 +67,7 @@ func (b *podBackoff) delayDeclined(candidates []candidate, promised shape) {
 		case b.settling[m.Name]:
 			b.sim.AddNode(promised.Node(view.Node.Name), promised.daemons...)
 			idle = append(idle, view.Node.Name)
-		case b.in.lasted(m.Idle, settleTime) && !view.Node.Spec.Unschedulable:
+		case b.in.Lasted(m.Idle, settleTime) && !view.Node.Spec.Unschedulable:
 			idle = append(idle, view.Node.Name)
 		}
 	}
@@ -77,7 +77,7 @@ func (b *podBackoff) delayDeclined(candidates []candidate, promised shape) {
 		if helped[groupOf(c.pod)] {
 			nodes = idle
 		}
-		if len(nodes) == 0 || !b.in.lasted(unschedulableSince(c.pod), settleTime) {
+		if len(nodes) == 0 || !b.in.Lasted(unschedulableSince(c.pod), settleTime) {
 			continue
 		}
 		if i := b.sim.FirstFit(c.pod, nodes); i >= 0 {

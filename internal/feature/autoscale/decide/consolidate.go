@@ -115,7 +115,7 @@ func (c *consolidator) trackConsolidatable(m *gate.Machine) (pods []*v1.Pod, why
 	for _, pod := range pods {
 		m.Movable = latest(m.Movable, ScheduledAt(pod))
 	}
-	if why == "" && !c.in.lasted(m.Movable, c.in.ConsolidateAfter) {
+	if why == "" && !c.in.Lasted(m.Movable, c.in.ConsolidateAfter) {
 		return nil, "its pods fit elsewhere, and move at " + timestamp(m.Movable.Add(c.in.ConsolidateAfter))
 	}
 	return pods, why
@@ -154,7 +154,7 @@ func (c *consolidator) proceed(m *gate.Machine) {
 		why = "its node could not be cordoned"
 	}
 	why = cmp.Or(why, c.simulator.deferral(pods))
-	switch stalled := c.in.lasted(m.Move.Progress, stallTime); {
+	switch stalled := c.in.Lasted(m.Move.Progress, stallTime); {
 	case stalled && why != "":
 		c.abortConsolidation(m, why)
 	case stalled && denied:
@@ -162,7 +162,7 @@ func (c *consolidator) proceed(m *gate.Machine) {
 	case why != "":
 	case denied:
 		c.plan.Evict = append(c.plan.Evict, Eviction{Pod: awaited})
-	case c.in.lasted(m.Cordoned, gate.BindTime) && c.in.lasted(m.Move.Progress, endpointTime):
+	case c.in.Lasted(m.Cordoned, gate.BindTime) && c.in.Lasted(m.Move.Progress, endpointTime):
 		c.evict(m, pods[0])
 	}
 }
@@ -170,7 +170,7 @@ func (c *consolidator) proceed(m *gate.Machine) {
 // awaitTermination fails a consolidation if a pod outlasts its grace period.
 func (c *consolidator) awaitTermination(m *gate.Machine) {
 	for _, pod := range m.View.Workloads {
-		if c.in.lasted(pod.DeletionTimestamp.Time, stallTime) {
+		if c.in.Lasted(pod.DeletionTimestamp.Time, stallTime) {
 			c.abortConsolidation(m, "pod "+PodName(pod)+" does not terminate")
 			return
 		}

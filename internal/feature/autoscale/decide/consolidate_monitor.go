@@ -28,7 +28,7 @@ func (c *consolidationMonitor) follow() (pending []*v1.Pod) {
 	c.plan.State.Moves = map[string]state.Retry{}
 	maps.Copy(c.plan.State.Moves, c.in.State.Moves)
 	// A backoff is remembered beyond its end, so that the next one is longer.
-	maps.DeleteFunc(c.plan.State.Moves, func(_ string, b state.Retry) bool { return c.in.lasted(b.Until, maxReplicaBackoff) })
+	maps.DeleteFunc(c.plan.State.Moves, func(_ string, b state.Retry) bool { return c.in.Lasted(b.Until, maxReplicaBackoff) })
 	for _, m := range c.machines.all {
 		switch {
 		case m.Move.Started.IsZero() || m.Phase == state.Deleting:
@@ -57,7 +57,7 @@ func (c *consolidationMonitor) followFailed(m *gate.Machine) {
 	if pod := evictedPod(m); pod != nil && pod.DeletionTimestamp != nil && c.in.Now.Before(pod.DeletionTimestamp.Time) {
 		m.Move.Ended = c.in.Now
 	}
-	if c.in.lasted(m.Move.Ended, settleTime) || !m.View.Works() {
+	if c.in.Lasted(m.Move.Ended, settleTime) || !m.View.Works() {
 		m.Move = state.Consolidation{}
 	} else {
 		c.reserve(m)

@@ -34,7 +34,6 @@ func (e *explainer) explain() map[string]gate.Cause {
 		}
 		m.Status = inventory.Status{State: stateOf(m), Node: m.View.NodeName, Reason: reason}
 		if m.Unlisted {
-			e.plan.ListErrors = 1
 			e.plan.notify(v1.EventTypeWarning, "DriverListIncomplete",
 				"The driver did not list machine %s while its host was connected, so it counts toward the maximum: "+
 					"correct the driver's list, or delete the machine by hand and then remove the key %s from this ConfigMap", m.Name, inventory.StateKey)
@@ -106,7 +105,7 @@ func (e *explainer) busyReason(m *gate.Machine) string {
 // idleStatus is status for a working machine without workloads.
 func (e *explainer) idleStatus(m *gate.Machine) (_ gate.Cause, reason string) {
 	atMinimum := e.machines.count(func(m *gate.Machine) bool { return m.Phase == state.Running && takesPods(m) }) <= e.in.Min
-	due := e.in.lasted(m.Idle, e.in.IdleTime)
+	due := e.in.Lasted(m.Idle, e.in.IdleTime)
 	switch {
 	case m.Phase == state.Draining:
 		return "", "it is idle, and is being drained"

@@ -73,7 +73,7 @@ func (w *gangWaiter) withoutWaiting(candidates []candidate, demand []*v1.Pod) []
 	}
 	// Each recreated pod restarts its own wait, so the idle time of the machines beyond the minimum has a limit too.
 	idle := slices.DeleteFunc(slices.Clone(offered), func(m *gate.Machine) bool { return m.Idle.IsZero() })
-	overdue := len(idle) > w.in.Min && w.in.lasted(idle[w.in.Min].Idle, w.in.IdleTime+limit)
+	overdue := len(idle) > w.in.Min && w.in.Lasted(idle[w.in.Min].Idle, w.in.IdleTime+limit)
 	return slices.DeleteFunc(slices.Clone(candidates), func(c candidate) bool {
 		backoffEnd := w.plan.State.Groups[groupOf(c.pod)].Until
 		nominated := c.pod.Status.NominatedNodeName != "" // the scheduler has not rejected such a pod
@@ -85,7 +85,7 @@ func (w *gangWaiter) withoutWaiting(candidates []candidate, demand []*v1.Pod) []
 			return i >= 0
 		}
 		start := latest(offered[i].Idle, latest(unschedulableSince(c.pod), backoffEnd))
-		if w.in.lasted(start, limit) || overdue {
+		if w.in.Lasted(start, limit) || overdue {
 			return false
 		}
 		if incomplete[gangOf(c.pod)] {
@@ -108,7 +108,7 @@ func (w *gangWaiter) incomplete(sim *fit.Cluster, candidates []candidate, demand
 	// leaves Pending would start machines in turns.
 	var nodes []string
 	for _, m := range w.machines.all {
-		if w.machines.usable(m) && (len(w.settling) > 0 || w.in.lasted(m.Idle, settleTime)) {
+		if w.machines.usable(m) && (len(w.settling) > 0 || w.in.Lasted(m.Idle, settleTime)) {
 			nodes = append(nodes, m.View.Node.Name)
 		}
 	}

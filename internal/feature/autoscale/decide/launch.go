@@ -62,7 +62,7 @@ func (l *launcher) allowance() (allowed int, limit string) {
 
 // starting reports whether a machine that the autoscaler has created may still become Ready for the first time.
 func (l *launcher) starting(m *gate.Machine) bool {
-	return m.Phase == state.Running && m.IsNew() && !l.in.lasted(m.Created, l.in.JoinTimeout)
+	return m.Phase == state.Running && m.IsNew() && !l.in.Lasted(m.Created, l.in.JoinTimeout)
 }
 
 // joinedOutdated reports whether the host of a machine that the autoscaler has created has been outdated from the start.

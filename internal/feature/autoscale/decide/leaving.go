@@ -55,7 +55,7 @@ func leavingPods(in *snapshot) (standIns []*v1.Pod) {
 			standIns = append(standIns, pod)
 		}
 	}
-	return slices.DeleteFunc(standIns, func(pod *v1.Pod) bool { return in.lasted(unschedulableSince(pod), holdTime) })
+	return slices.DeleteFunc(standIns, func(pod *v1.Pod) bool { return in.Lasted(unschedulableSince(pod), holdTime) })
 }
 
 func standIn(old *v1.Pod, since time.Time) *v1.Pod {

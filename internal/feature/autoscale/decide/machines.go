@@ -96,7 +96,7 @@ func (s *machineSet) manualHosts() (hosts []gate.Member) {
 // boots reports whether a machine is upcoming capacity: it is still starting, or its node is too new for the scheduler to have filled it.
 func (s *machineSet) boots(m *gate.Machine) bool {
 	return !m.Settled && m.Phase != state.Deleting && !m.View.Outdated() && !m.Omitted() &&
-		(m.View.Token || len(m.View.Claims) > 0) && !s.in.lasted(m.Created, s.in.JoinTimeout) && !m.View.Leaving()
+		(m.View.Token || len(m.View.Claims) > 0) && !s.in.Lasted(m.Created, s.in.JoinTimeout) && !m.View.Leaving()
 }
 
 func (s *machineSet) anyBoots() bool { return slices.ContainsFunc(s.all, s.boots) }

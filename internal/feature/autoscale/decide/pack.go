@@ -138,7 +138,7 @@ func (p *packer) place(c candidate) (why string) {
 		if p.configured == nil || p.configured.fitFailure(p.sim, c.pod) != "" {
 			return why
 		}
-		if !p.in.lasted(p.plan.State.Learned.Confirmed, trustTime) || p.machines.anyBoots() || len(p.plan.Create) > 0 {
+		if !p.in.Lasted(p.plan.State.Learned.Confirmed, trustTime) || p.machines.anyBoots() || len(p.plan.Create) > 0 {
 			return why + "; the pool's Nodes have shown this, although the pod fits its values"
 		}
 		shape = *p.configured
@@ -191,7 +191,7 @@ func (p *packer) mayStart(c candidate) bool {
 	switch {
 	case c.other != "":
 		// The preferred pool is about to decide on a pod that is new or due, so check again soon.
-		if wait.Abs() < Period || !p.in.lasted(unschedulableSince(c.pod), handoverTime) {
+		if wait.Abs() < Period || !p.in.Lasted(unschedulableSince(c.pod), handoverTime) {
 			p.plan.Next = ShortPeriod
 		}
 	case wait > 0:

@@ -50,8 +50,8 @@ type Plan struct {
 	AwaitsList bool
 	// Stranded holds the unused machines that stay until an administrator acts, with the cause.
 	Stranded map[string]gate.Cause
-	// JoinFailures counts the machines that are deleted because they never joined. ListErrors is 1 if the driver's list is incomplete.
-	JoinFailures, ListErrors int
+	// JoinFailures counts the machines that are deleted because they never joined.
+	JoinFailures int
 }
 
 // Notice is an event about a machine.

@@ -33,7 +33,7 @@ func (r *idleRemover) scaleDown(needed map[string]bool) {
 			r.plan.Next = min(r.plan.Next, max(wait, ShortPeriod))
 		}
 		// A machine does not count as idle right after a failed consolidation, because the evicted pod's replacement may need it.
-		unused := emptied(m) || m.Move.Started.IsZero() && r.in.lasted(m.Idle, r.in.IdleTime)
+		unused := emptied(m) || m.Move.Started.IsZero() && r.in.Lasted(m.Idle, r.in.IdleTime)
 		switch {
 		case needed[m.Name], !m.View.Serves(), r.outage.Paused:
 			m.CancelDrain()

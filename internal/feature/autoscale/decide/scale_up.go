@@ -70,8 +70,8 @@ func (p *provisioner) settle() (settling map[string]bool) {
 	settling = map[string]bool{}
 	for _, m := range p.machines.all {
 		// A device plugin publishes its resources only some time after the node is Ready.
-		complete := p.in.Template.OfferedBy(m.View.Node) || p.in.lasted(m.Created, p.in.JoinTimeout)
-		if !m.Settled && p.in.lasted(m.Ready, settleTime) && complete {
+		complete := p.in.Template.OfferedBy(m.View.Node) || p.in.Lasted(m.Created, p.in.JoinTimeout)
+		if !m.Settled && p.in.Lasted(m.Ready, settleTime) && complete {
 			m.Settled = true
 			settling[m.Name] = true
 		}

@@ -87,7 +87,7 @@ func (s *snapshot) usableSlots() (int, string) {
 }
 
 func (s *snapshot) slotStalled(timers state.SlotTimers) bool {
-	return s.lasted(timers.StartingSince, SlotStartTime) && s.Slots.Leases[timers.Starting].Address == ""
+	return s.Lasted(timers.StartingSince, SlotStartTime) && s.Slots.Leases[timers.Starting].Address == ""
 }
 
 // slotScaler decides how many of the pool's slots have a pod.
@@ -121,7 +121,7 @@ func (s *slotScaler) stabilize(wanted int) int {
 	previous := s.in.State.Slots
 	peak := min(max(previous.Peak, wanted), current)
 	// Without a list, the step stores no state, so an expired timer would apply again in every step.
-	if s.in.lasted(previous.Surplus, surplusTime) && s.in.Listed != nil {
+	if s.in.Lasted(previous.Surplus, surplusTime) && s.in.Listed != nil {
 		return peak
 	}
 	s.plan.State.Slots.Surplus = s.in.since(true, previous.Surplus)

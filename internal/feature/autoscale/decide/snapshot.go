@@ -71,11 +71,6 @@ func newSnapshot(policy Policy, o Observation) *snapshot {
 	return s
 }
 
-// lasted reports whether a condition that began at start, or never if that is zero, has held for duration.
-func (s *snapshot) lasted(start time.Time, duration time.Duration) bool {
-	return !start.IsZero() && !s.Now.Before(start.Add(duration))
-}
-
 // since returns the time at which a condition began, given the previous value, or zero if it does not hold.
 func (s *snapshot) since(holds bool, previous time.Time) time.Time {
 	switch {
@@ -96,7 +91,7 @@ func (s *snapshot) awaitsList(m *gate.Machine) bool {
 	case s.inFlight(m):
 		return false
 	case m.Phase == state.Deleting:
-		return s.lasted(m.Appears, 0)
+		return s.Lasted(m.Appears, 0)
 	}
 	return !m.Appears.IsZero() || m.AwaitsList()
 }

@@ -54,7 +54,7 @@ func (t *surplusTainter) taint() {
 			continue
 		}
 		m.Surplus = t.in.since(surplus[m.Name], m.Surplus)
-		wanted[m.Name] = t.in.lasted(m.Surplus, t.in.IdleTime/surplusDivisor)
+		wanted[m.Name] = t.in.Lasted(m.Surplus, t.in.IdleTime/surplusDivisor)
 	}
 	for _, name := range slices.Sorted(maps.Keys(t.in.Members)) {
 		switch view := t.in.Members[name]; {
@@ -141,7 +141,7 @@ func (t *surplusTainter) cannotEmpty(m *gate.Machine) bool {
 // emptiesLater orders the machines that are best kept first. A pod that has run for long is expected to continue for long. Otherwise, an
 // earlier choice stands, because each change lets another machine take pods.
 func (t *surplusTainter) emptiesLater(a, b *gate.Machine) int {
-	isLong := func(pod *v1.Pod) bool { return t.in.lasted(ScheduledAt(pod), t.in.IdleTime) }
+	isLong := func(pod *v1.Pod) bool { return t.in.Lasted(ScheduledAt(pod), t.in.IdleTime) }
 	trueFirst := func(holds func(*gate.Machine) bool) int {
 		switch {
 		case holds(a) == holds(b):

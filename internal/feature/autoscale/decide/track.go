@@ -92,7 +92,7 @@ func (t *tracker) trackNode(m *gate.Machine) {
 	m.Joined = m.Joined || view.Used
 	m.Cordoned = t.in.since(m.Phase != state.Running && view.Node != nil && view.Node.Spec.Unschedulable, m.Cordoned)
 	// The informer knows when the last workload ended. An older time may be that of an earlier workload, because its handler runs late.
-	if m.Idle.IsZero() && !t.in.lasted(view.LastBusy, Period) {
+	if m.Idle.IsZero() && !t.in.Lasted(view.LastBusy, Period) {
 		m.Idle = view.LastBusy
 	}
 	// An outdated host is not idle, so that it has IdleTime to reconnect when its upgrade restarts it.

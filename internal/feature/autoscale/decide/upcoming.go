@@ -67,7 +67,7 @@ func (p *packer) oldestHandover(candidates []candidate) (oldest time.Time) {
 	for _, c := range candidates {
 		since := unschedulableSince(c.pod)
 		older := oldest.IsZero() || since.Before(oldest)
-		if older && !p.in.lasted(since, handoverTime) && undecided(c.pod) && p.shape.fitFailure(p.sim, c.pod) != "" {
+		if older && !p.in.Lasted(since, handoverTime) && undecided(c.pod) && p.shape.fitFailure(p.sim, c.pod) != "" {
 			oldest = since
 		}
 	}

@@ -67,7 +67,7 @@ func (j *judge) prove(m *Machine) (Proof, Obstacle) {
 		return m.failed("MachineReleased", "the pool has freed its slot"), Obstacle{}
 	case j.isOff(m):
 		return m.failed("MachineAbsent", "it has powered off, and has had no link for "+j.ShutdownAfter.String()), Obstacle{}
-	case view.Linked() && !view.Busy() && j.lasted(m.Cordoned, BindTime):
+	case view.Linked() && !view.Busy() && j.Lasted(m.Cordoned, BindTime):
 		return Proof{ReasonDrained, "it is cordoned and empty"}, Obstacle{}
 	case view.Works():
 		return Proof{}, Obstacle{}
@@ -84,7 +84,7 @@ func (j *judge) proveUnused(m *Machine) (Proof, Obstacle) {
 		return Proof{"MachineUnclaimed", "its token was deleted unused"}, Obstacle{}
 	case !m.Listed && m.omitted.reached(neverListedTime):
 		return m.failed("MachineVanished", "the driver does not list it"), Obstacle{}
-	case m.Phase == state.Deleting || j.lasted(m.Created, j.JoinTimeout):
+	case m.Phase == state.Deleting || j.Lasted(m.Created, j.JoinTimeout):
 		return Proof{ReasonNeverJoined, "it has not joined within " + j.JoinTimeout.String()}, Obstacle{}
 	}
 	return Proof{}, j.booting(m)
@@ -97,7 +97,7 @@ func (j *judge) proveDead(m *Machine) (Proof, Obstacle) {
 	switch {
 	case m.due && j.witnessed(m):
 		return proof, Obstacle{}
-	case m.IsNew() && !j.lasted(m.Created, j.JoinTimeout):
+	case m.IsNew() && !j.Lasted(m.Created, j.JoinTimeout):
 		return Proof{}, j.booting(m)
 	case j.outage.Paused:
 		return Proof{}, Obstacle{Unproven, "most of the pool's hosts have failed, so it stays until they return or a new one is Ready, " +
@@ -147,7 +147,7 @@ func (m *Machine) released() bool { return m.View.Freed && len(m.View.Claims) ==
 // isOff reports whether a machine has shut itself down, and so works for no cluster. A record without a link's time leaves only the count.
 func (j *judge) isOff(m *Machine) bool {
 	unlinked := j.ShutdownAfter + stoppedTime
-	return j.ShutdownAfter > 0 && m.stopped.reached(stoppedTime) && (j.lasted(m.Linked, unlinked) || m.FailedFor(unlinked))
+	return j.ShutdownAfter > 0 && m.stopped.reached(stoppedTime) && (j.Lasted(m.Linked, unlinked) || m.FailedFor(unlinked))
 }
 
 // AwaitsList reports whether the next lists may show that the machine has vanished.

@@ -33,6 +33,11 @@ type Facts struct {
 	PodsOnUnclaimedNode bool
 }
 
+// Lasted reports whether a condition that began at start, or never if that is zero, has held for duration.
+func (f *Facts) Lasted(start time.Time, duration time.Duration) bool {
+	return !start.IsZero() && !f.Now.Before(start.Add(duration))
+}
+
 // Machine combines a machine's stored record with the observation of its slot, Node and pods. Judge sets the Verdict.
 type Machine struct {
 	state.Machine
@@ -98,8 +103,4 @@ func Judge(rules Rules, facts Facts, machines []*Machine, pause state.PauseCause
 		j.Memory.machines[m.Name] = m.evidence
 	}
 	return j.Memory, j.outage
-}
-
-func (j *judge) lasted(start time.Time, duration time.Duration) bool {
-	return !start.IsZero() && !j.Now.Before(start.Add(duration))
 }

@@ -125,7 +125,7 @@ func (j *judge) observeOwner(m *Machine) {
 		m.Reinstalled = time.Time{}
 	}
 	reported := linked && heartbeat.After(j.Memory.Since)
-	corrected := j.lasted(j.Memory.Since, NoticeTime) && (linked || m.View.WasConnected)
+	corrected := j.Lasted(j.Memory.Since, NoticeTime) && (linked || m.View.WasConnected)
 	inherited := m.Verified.After(j.Memory.Since.Add(-recentTime))
 	invited := m.unused && m.View.Expires.After(j.Memory.Since)
 	m.owned = m.owned || reported || corrected || (inherited || invited) && m.Reinstalled.IsZero()

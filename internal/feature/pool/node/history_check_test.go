@@ -201,11 +201,11 @@ func (w *world) lackOfProof(by *process, c *claimRecord, reason string) string {
 	case w.secret.freed.All.After(c.created): // also a join that overlaps the revocation of all hosts
 		return ""
 	case c.machine == nil:
-		return "nobody has revoked it"
+		return "no revocation names it"
 	}
 	failedJoin := c.machine.claim != c
 	joinedInAGap := !c.served && !w.restored.IsZero()
-	return unless(failedJoin || joinedInAGap || slices.Contains(w.secret.freed.Tokens, c.machine.token.id), "nobody has revoked it")
+	return unless(failedJoin || joinedInAGap || slices.Contains(w.secret.freed.Tokens, c.machine.token.id), "no revocation names it")
 }
 
 func (w *world) lackOfAbsence(p *poolPod, c *claimRecord) string {
@@ -412,7 +412,7 @@ func (w *world) mayDestroy(by *process, owner *claimRecord) bool {
 
 func (w *world) checkRevocation(m *machine) {
 	if !m.claim.mayEnd && !slices.Contains(w.secret.freed.Tokens, m.token.id) {
-		w.failf("%s is told of a revocation, although nothing has ended %s", m.name, m.claim)
+		w.failf("%s learns of a revocation, although nothing has ended %s", m.name, m.claim)
 	}
 }
 

@@ -38,7 +38,7 @@ const historySteps = 20
 // the administrator's commands die before and after their writes. Each request to the API is one step, so all of these interleave.
 //
 // The world checks that
-//   - a claim ends, a host is told of a revocation, and a Node or a pod is deleted only on request or with a proof;
+//   - a claim ends, a host learns of a revocation, and a Node or a pod is deleted only on request or with a proof;
 //   - a machine whose claim has ended never serves again, and a new machine inherits no pod and no volume;
 //   - a machine has one slot, and a token admits no more machines than it has uses, and none after its deletion;
 //   - a restore undoes none of this while a pod runs that knew of it;
