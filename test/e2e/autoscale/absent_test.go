@@ -78,6 +78,28 @@ func TestAbsentMachineIsDeletedBeforeItsPodIsFreed(t *testing.T) {
 	}
 }
 
+// TestRunningPodThatToleratesTheOutageKeepsItsMachine shortens the default releaseAfter with the node's flag, of which the chart is unaware.
+func TestRunningPodThatToleratesTheOutageKeepsItsMachine(t *testing.T) {
+	testbed.Long(t)
+	t.Parallel()
+	p := installScaledRelease(t, "--set=pools[0].extraArgs={--pool-release-after=30s},pools[0].autoscale.min=2,pools[0].autoscale.max=2")
+	p.awaitReason("the pool's minimum is 2")
+	template := burstPod(p.Fixture, "train", "40Ti")
+	template.Spec.Tolerations = []v1.Toleration{{Operator: v1.TolerationOpExists}}
+	pod := p.AwaitPodReady(p.CreatePod(template))
+	machine := p.machineOf(pod)
+	framework.Must(t, machine.Host.Disconnect(t.Context()))
+	p.awaitOverdue(pod.Spec.NodeName)
+	p.cloud.AwaitLists(2)
+	p.awaitReason("has pods that tolerate that")
+	p.requireBound(pod)
+
+	t.Log("The deletion of the pod gives the machine up.")
+	machine.MayBeBusy.Store(true)
+	p.Kubectl("delete", "pod", pod.Name, "--timeout", framework.HelmTimeout)
+	p.awaitMachineEvent("MachineAbsent")
+}
+
 // machineOf returns the machine that runs a pod.
 func (p *scaledPool) machineOf(pod *v1.Pod) *testpool.CloudMachine {
 	p.Helper()
