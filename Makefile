@@ -365,8 +365,8 @@ bench-gateway: build ## Measure throughput and latency through the gateway again
 	CGO_ENABLED=0 $(WITH_PARTS) go run ./test/bench/gateway $(ARGS)
 
 .PHONY: bench-datapath
-bench-datapath: build ## Measure the data path's CPU time and rates against HAProxy and kube-proxy; needs root and a quiet machine (ARGS='-rows flow')
-	@$(PARTS) build testbed network helm
+bench-datapath: build ## Measure the data path's CPU time and rates against wireguard-go, HAProxy and kube-proxy; needs root and a quiet machine (ARGS='-rows flow')
+	@$(PARTS) build testbed network helm wireguard-go
 	@$(PARTS) system haproxy nftables
 	CGO_ENABLED=0 $(WITH_PARTS) go run ./test/bench/datapath $(ARGS)
 

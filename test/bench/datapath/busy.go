@@ -50,15 +50,15 @@ func startBusyRig(ctx context.Context, cluster *testbed.Cluster, binary, chartDi
 		return nil, err
 	}
 	slot, backend := workers[0].Host, workers[1].Host
-	if err := installChart(ctx, cluster, binary, chartDir, slot, backend); err != nil {
+	if err := installChart(ctx, cluster, binary, chartDir, 1, slot, backend); err != nil {
 		return nil, err
 	}
-	host, err := joinHost(ctx, cluster, binary, slot)
+	host, err := joinHost(ctx, cluster, binary, 0, slot)
 	if err != nil {
 		return nil, err
 	}
 	r := &busyRig{}
-	if r.client, err = program.Start(ctx, "client", poolNode, host); err != nil {
+	if r.client, err = program.Start(ctx, "client", poolNode(0), host); err != nil {
 		return nil, err
 	}
 	if r.slot, err = startBusyWorker(ctx, cluster, program, slot); err != nil {

@@ -66,7 +66,7 @@ func parseOptions(args []string) (*options, error) {
 	var o options
 	flags := flag.NewFlagSet("datapath", flag.ContinueOnError)
 	flags.StringVar(&o.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
-	flags.StringVar(&o.chart, "chart", "charts/tombolo", "the chart of the group "+groupBusy)
+	flags.StringVar(&o.chart, "chart", "charts/tombolo", "the chart of the groups "+groupPool+" and "+groupBusy)
 	rows := flags.String("rows", strings.Join(allGroups, ","), "comma-separated groups of rows to measure")
 	flags.IntVar(&o.rounds, "rounds", 5, "number of times that each row is measured on each path")
 	flags.DurationVar(&o.duration, "duration", 2*time.Second, "duration of one measurement, at most "+maxDuration.String())
@@ -103,17 +103,19 @@ func (o *options) measure(ctx context.Context, r *report) error {
 	if r.LoadBefore, err = results.LoadAverage(); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(o.groups, func(group string) bool { return group != groupBusy }) {
-		err := testbed.With(ctx, testbed.Options{Log: os.Stderr}, func(cluster *testbed.Cluster) error {
-			return o.measureIdle(ctx, cluster, binary, r)
-		})
-		if err != nil {
-			return err
+	for _, rig := range []struct {
+		groups  []string
+		measure func(context.Context, *testbed.Cluster, string, *report) error
+	}{
+		{[]string{groupFlow, groupRequests, groupConnections, groupTunnel, groupSite}, o.measureIdle},
+		{[]string{groupPool}, o.measurePool},
+		{[]string{groupBusy}, o.measureBusy},
+	} {
+		if !slices.ContainsFunc(o.groups, func(group string) bool { return slices.Contains(rig.groups, group) }) {
+			continue
 		}
-	}
-	if slices.Contains(o.groups, groupBusy) {
 		err := testbed.With(ctx, testbed.Options{Log: os.Stderr}, func(cluster *testbed.Cluster) error {
-			return o.measureBusy(ctx, cluster, binary, r)
+			return rig.measure(ctx, cluster, binary, r)
 		})
 		if err != nil {
 			return err
@@ -125,6 +127,14 @@ func (o *options) measure(ctx context.Context, r *report) error {
 
 func (o *options) measureIdle(ctx context.Context, cluster *testbed.Cluster, binary string, r *report) error {
 	rig, err := startRig(ctx, cluster, binary, slices.Contains(o.groups, groupSite))
+	if err != nil {
+		return err
+	}
+	return o.measureRows(ctx, rig.comparisons(), r)
+}
+
+func (o *options) measurePool(ctx context.Context, cluster *testbed.Cluster, binary string, r *report) error {
+	rig, err := startPoolRig(ctx, cluster, binary, o.chart)
 	if err != nil {
 		return err
 	}

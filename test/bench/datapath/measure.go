@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
 
@@ -40,12 +41,17 @@ type path struct {
 // A sample is the result of one client on one path.
 type sample struct {
 	flow.Work
-	// cpu is the CPU time of the path's ends.
-	cpu       time.Duration
-	linkBytes int64
+	// cpu is the CPU time of the path's ends, and machineCPU that of all processes and the kernel.
+	cpu, machineCPU time.Duration
+	linkBytes       int64
 	// idle is the work of the same client just before the path's workload was resumed.
 	idle flow.Work
+	// local is the sample of the comparison's local path in the same round, or nil.
+	local *sample
 }
+
+// machineCPUPerCount is in seconds.
+func (s sample) machineCPUPerCount() float64 { return s.machineCPU.Seconds() / float64(s.Count) }
 
 // A metric derives a row's value from a sample.
 type metric struct {
@@ -61,7 +67,9 @@ type comparison struct {
 	prepare            func(context.Context) error
 	load               load
 	subject, reference path
-	metrics            []metric
+	// local, if set, is a path without a tunnel, which each round samples too.
+	local   *path
+	metrics []metric
 }
 
 func (c comparison) measure(ctx context.Context, o *options) ([]row, error) {
@@ -91,6 +99,13 @@ func (c comparison) measure(ctx context.Context, o *options) ([]row, error) {
 			if samples[i], err = paths[i].sample(ctx, c.load, o.duration); err != nil {
 				return nil, fmt.Errorf("%s: %w", paths[i].name, err)
 			}
+		}
+		if c.local != nil {
+			local, err := c.local.sample(ctx, c.load, o.duration)
+			if err != nil {
+				return nil, fmt.Errorf("%s: %w", c.local.name, err)
+			}
+			samples[0].local, samples[1].local = &local, &local
 		}
 		for i, m := range c.metrics {
 			rows[i].Rounds = append(rows[i].Rounds, pair{Tombolo: m.value(samples[0]), Reference: m.value(samples[1])})
@@ -146,18 +161,33 @@ func (p path) sampleOnce(ctx context.Context, l load, duration time.Duration) (s
 		err = errors.New("the client completed nothing: raise -duration")
 	}
 	return sample{
-		Work:      work,
-		cpu:       after.cpu - before.cpu,
-		linkBytes: after.linkBytes - before.linkBytes,
+		Work:       work,
+		cpu:        after.cpu - before.cpu,
+		machineCPU: after.machineCPU - before.machineCPU,
+		linkBytes:  after.linkBytes - before.linkBytes,
 	}, errors.Join(beforeErr, err, afterErr)
 }
 
 // counters returns the current totals, as a sample without work.
 func (p path) counters(ctx context.Context) (s sample, err error) {
+	if s.machineCPU, err = machineCPUTime(); err != nil {
+		return s, err
+	}
 	if s.cpu, err = p.cpuTime(); err == nil && p.linkBytes != nil {
 		s.linkBytes, err = p.linkBytes(ctx)
 	}
 	return s, err
+}
+
+// machineCPUTime includes the kernel's work on packets, which no process is charged for.
+func machineCPUTime() (time.Duration, error) {
+	fs, err := procfs.NewDefaultFS()
+	if err != nil {
+		return 0, err
+	}
+	stat, err := fs.Stat()
+	cpu := stat.CPUTotal
+	return time.Duration((cpu.User + cpu.Nice + cpu.System + cpu.IRQ + cpu.SoftIRQ) * float64(time.Second)), err
 }
 
 // cpuTime returns the user and system time of the path's ends.

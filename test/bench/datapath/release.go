@@ -25,12 +25,13 @@ const (
 	// releaseName is also the release's namespace.
 	releaseName  = "tombolo"
 	imageTag     = "bench"
-	poolNode     = "burst-0"
 	poolNodePort = 30470
 )
 
+func poolNode(slot int) string { return "burst-" + strconv.Itoa(slot) }
+
 // installChart installs the full profile. Only the gateway runs on the second worker.
-func installChart(ctx context.Context, cluster *testbed.Cluster, binary, chartDir string, first, second *testbed.Host) error {
+func installChart(ctx context.Context, cluster *testbed.Cluster, binary, chartDir string, slots int, first, second *testbed.Host) error {
 	archive := filepath.Join(cluster.StateDir(), "tombolo-image.tar")
 	if err := images.WriteFile(archive, images.Tombolo(binary, imageTag)); err != nil {
 		return err
@@ -44,7 +45,7 @@ func installChart(ctx context.Context, cluster *testbed.Cluster, binary, chartDi
 		return err
 	}
 	release := chart.Release{Chart: chartDir, Name: releaseName, Namespace: releaseName, Set: []string{
-		"pools[0].name=burst,pools[0].size=1",
+		"pools[0].name=burst,pools[0].size=" + strconv.Itoa(slots),
 		fmt.Sprintf("pools[0].service.type=NodePort,pools[0].service.nodePort=%d", poolNodePort),
 		"image.tag=" + imageTag,
 	}}
@@ -52,9 +53,9 @@ func installChart(ctx context.Context, cluster *testbed.Cluster, binary, chartDi
 	return err
 }
 
-// joinHost adds a host that joins the pool at a worker's NodePort, and waits until its Node is Ready.
-func joinHost(ctx context.Context, cluster *testbed.Cluster, binary string, worker *testbed.Host) (*testbed.Host, error) {
-	host, err := cluster.AddHost(ctx, "edge", testbed.HostOptions{Bare: true, Isolated: true})
+// joinHost adds a host that joins the pool at a worker's NodePort, and waits until its Node is Ready. slot is the lowest free one.
+func joinHost(ctx context.Context, cluster *testbed.Cluster, binary string, slot int, worker *testbed.Host) (*testbed.Host, error) {
+	host, err := cluster.AddHost(ctx, "edge-"+strconv.Itoa(slot), testbed.HostOptions{Bare: true, Isolated: true})
 	if err != nil {
 		return nil, err
 	}
@@ -71,7 +72,7 @@ func joinHost(ctx context.Context, cluster *testbed.Cluster, binary string, work
 	if err := launcher.StartHostProcess(); err != nil {
 		return nil, err
 	}
-	_, err = cluster.Kubectl(ctx, "wait", "--for=create", "--for=condition=Ready", "--timeout=2m", "node/"+poolNode)
+	_, err = cluster.Kubectl(ctx, "wait", "--for=create", "--for=condition=Ready", "--timeout=2m", "node/"+poolNode(slot))
 	return host, err
 }
 
@@ -96,13 +97,17 @@ func peakRSS(ctx context.Context, cluster *testbed.Cluster) (map[string]int, err
 }
 
 func containerPeakRSS(ctx context.Context, host *testbed.Host, id string) (int, error) {
-	out, err := host.Crictl(ctx, "inspect", "--output=go-template", "--template={{.info.pid}}", strings.TrimPrefix(id, "containerd://"))
-	if err != nil {
-		return 0, err
-	}
-	pid, err := strconv.Atoi(strings.TrimSpace(out))
+	pid, err := containerPID(ctx, host, id)
 	if err != nil {
 		return 0, err
 	}
 	return results.PeakRSS(pid)
+}
+
+func containerPID(ctx context.Context, host *testbed.Host, id string) (int, error) {
+	out, err := host.Crictl(ctx, "inspect", "--output=go-template", "--template={{.info.pid}}", strings.TrimPrefix(id, "containerd://"))
+	if err != nil {
+		return 0, err
+	}
+	return strconv.Atoi(strings.TrimSpace(out))
 }

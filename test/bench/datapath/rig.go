@@ -29,7 +29,7 @@ type rig struct {
 	// host runs the client's pod and tombolo host, and nodeMachine runs tombolo node.
 	host, nodeMachine *testbed.Host
 	// The paths to the backend's Service.
-	tombolo, haproxy, kubeProxy path
+	tombolo, haproxy, wireGuard, kubeProxy path
 	// The paths to a pod on the other host. They are set only if the hosts form a site.
 	site, direct path
 }
@@ -56,9 +56,9 @@ func startRig(ctx context.Context, cluster *testbed.Cluster, binary string, site
 	if err != nil {
 		return nil, err
 	}
-	var client, neighbor pods.Pod
+	var backend, client, neighbor pods.Pod
 	var group errgroup.Group
-	group.Go(func() error { _, err := r.startPod(ctx, backendName, nodes.Worker); return err })
+	group.Go(func() (err error) { backend, err = r.startPod(ctx, backendName, nodes.Worker); return err })
 	group.Go(func() (err error) { neighbor, err = r.startPod(ctx, "neighbor", nodes.Worker); return err })
 	group.Go(func() (err error) { client, err = r.startPod(ctx, "client", clientNode); return err })
 	if err := group.Wait(); err != nil {
@@ -68,14 +68,16 @@ func startRig(ctx context.Context, cluster *testbed.Cluster, binary string, site
 	nodePID, nodeErr := cluster.PID(clientNode + "-tombolo-node")
 	gatewayPID, gatewayErr := cluster.PID(nodes.Worker + "-gateway")
 	ends := map[string]int{"host": hostPID, "node": nodePID, "gateway": gatewayPID}
+	tunneled, wireGuardErr := r.startWireGuard(ctx, backend.IP)
 	relays, err := r.startHAProxy(ctx, clusterIP)
 	r.tombolo = path{name: "Tombolo", from: client, to: clusterIP, ends: ends}
 	r.haproxy = path{name: "HAProxy", from: client, to: r.host.Address().String(), ends: relays}
+	r.wireGuard = path{name: "wireguard-go", from: client, to: tunneled}
 	r.kubeProxy = path{name: "kube-proxy", from: neighbor, to: clusterIP}
 	if site && err == nil {
 		err = r.startSitePeer(ctx)
 	}
-	return r, errors.Join(hostErr, nodeErr, gatewayErr, err)
+	return r, errors.Join(hostErr, nodeErr, gatewayErr, wireGuardErr, err)
 }
 
 // createService returns the ClusterIP of a new Service for the pod of the same name.

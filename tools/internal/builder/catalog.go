@@ -190,6 +190,7 @@ func Catalogue() []Part {
 		goPart("local-path-provisioner", "local-path-provisioner", "github.com/rancher/local-path-provisioner", ""),
 		goPart("secrets-store-csi-driver", "secrets-store-csi-driver", "sigs.k8s.io/secrets-store-csi-driver", "cmd/secrets-store-csi-driver"),
 		{Name: "secrets-store-provider", Folder: "secrets-store-csi-driver", Module: "sigs.k8s.io/secrets-store-csi-driver", Package: "./provider"},
+		goPart("wireguard-go", "wireguard-go", "golang.zx2c4.com/wireguard", ""),
 		goPart("karpenter-kwok", "karpenter", karpenter, "kwok"),
 		karpenterCRD("nodepools", "pkg/apis/crds/karpenter.sh"),
 		karpenterCRD("nodeclaims", "pkg/apis/crds/karpenter.sh"),
