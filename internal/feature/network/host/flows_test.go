@@ -254,7 +254,8 @@ func TestFlowTimeouts(t *testing.T) {
 		keepAlive(t, s.server)
 		must(t, s.server.SetReadBuffer(32<<10))
 		time.Sleep(8 * time.Second)
-		const size = 200_000
+		// More than the server's socket holds, and less than the buffers on the way hold before any of them has grown.
+		const size = 100_000
 		_, err := s.client.Write(make([]byte, size))
 		must(t, errors.Join(err, s.client.CloseWrite()))
 		m.eventually(func() error { return checkAcknowledged(s.client) })
