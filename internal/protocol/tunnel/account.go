@@ -4,13 +4,9 @@
 package tunnel
 
 import (
-	"cmp"
-	"maps"
+	"math"
 	"net/netip"
-	"slices"
 	"sync"
-
-	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // A Session whose peer is unresponsive opens no more flows once it holds 1/unresponsiveShare of the flow limit that it shares with other
@@ -20,6 +16,8 @@ const unresponsiveShare = 16
 // Account applies one set of Limits to the flows of any number of Sessions. Its mutex guards these Sessions and their flows.
 type Account struct {
 	limits Limits
+	// datagrams, if set, is an Account whose flows also count against Limits.Memory. Its mutex is acquired after this one's.
+	datagrams *Account
 
 	mu      sync.Mutex
 	total   usage
@@ -42,6 +40,19 @@ func NewAccount(l Limits) *Account {
 		limits: l, sources: map[netip.Addr]*usage{}, stalled: map[*Flow]struct{}{},
 		general: newQuota(l.Flows, l.PodFlows), dns: newQuota(l.DNSFlows, l.DNSFlows),
 	}
+}
+
+// NewGatewayAccounts returns a gateway's Accounts, which share memory bytes. datagrams is for the UDP flows that the gateway opens, so
+// that TCP cannot displace them, and general is for all others in both directions. memory is the Go runtime's limit, which leaves a quarter
+// of the container's for Limits.Budget and the rest of the process. Without a limit, the gateway assumes the Helm chart's.
+func NewGatewayAccounts(memory int64) (general, datagrams *Account) {
+	limits := gatewayLimits
+	if memory < math.MaxInt64 {
+		limits.Memory = int(memory)
+	}
+	general, datagrams = NewAccount(limits), NewAccount(CallerDatagramLimits)
+	general.datagrams = datagrams
+	return general, datagrams
 }
 
 func (a *Account) quotaOf(t Target) *quota {
@@ -93,19 +104,4 @@ func (a *Account) countFast(f *Flow, change int) {
 	a.fast += change
 	a.total.used += change * fastBytes
 	f.usage.used += change * fastBytes
-}
-
-// limitStalled resets the stalled flows in excess of Limits.Stalled, starting with the newest ones of the source address that has the most
-// flows.
-func (a *Account) limitStalled() {
-	maps.DeleteFunc(a.stalled, func(f *Flow, _ struct{}) bool { return !f.isStalled() })
-	if len(a.stalled) <= a.limits.Stalled {
-		return
-	}
-	stalled := slices.SortedFunc(maps.Keys(a.stalled), func(x, y *Flow) int {
-		return cmp.Or(cmp.Compare(x.usage.flows, y.usage.flows), cmp.Compare(x.serial, y.serial))
-	})
-	for _, f := range stalled[a.limits.Stalled:] {
-		f.abort(networkpb.Reason_REASON_MEMORY_LIMIT)
-	}
 }

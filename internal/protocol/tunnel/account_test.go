@@ -98,7 +98,7 @@ func TestFewDatagramFlowsWaitForACongestedPeer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const flows, limit = 20, 3
 		var finished atomic.Int64
-		for _, caller := range share(t, NewAccount(Limits{Flows: 100, PodFlows: 100, Stalled: limit}), flows, nil) {
+		for _, caller := range share(t, NewAccount(Limits{Flows: 100, PodFlows: 100, Blocked: limit}), flows, nil) {
 			f := caller.ping(t, 1, holdPort)
 			go func() {
 				for range 100 {

@@ -37,7 +37,7 @@ func (f *Flow) sendDatagram(datagram []byte) error {
 	a, metrics := f.session.account, f.session.opts.Metrics
 	for f.err == nil && !f.hasRoomFor(datagram) {
 		// The number of blocked UDP flows is limited, because each stops reading its socket, whose kernel buffer then fills up.
-		if f.session.opts.Account != nil && a.waiting >= a.limits.Stalled {
+		if f.session.opts.Account != nil && a.waiting >= a.limits.Blocked {
 			metrics.Dropped(DropQueueFull, 1)
 			return nil
 		}

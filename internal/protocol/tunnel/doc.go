@@ -29,7 +29,7 @@
 // an abort both follow the flow's data. If one application is lost, because it resets, stops responding or its pod is deleted, the flow
 // flushes: each hop passes on what it holds, and the last one resets its socket only when the receiver has acknowledged everything. A
 // lost application's socket is emptied and closed at once, so the next owner of its address gets nothing. A flush ends early only with
-// its Session, beyond Limits.Stalled, or if the receiver does not read (flushSweeps, flushWritingSweeps).
+// its Session, beyond the limit on stalled flows, or if the receiver does not read (flushSweeps, flushWritingSweeps).
 //
 // # Resumption
 //
@@ -75,12 +75,24 @@
 //   - A UDP flow queues 32 KiB, and takes up to 1 MiB per direction from the shared memory for a burst. Its socket's buffer shrinks
 //     while that queue is full.
 //   - The replay buffer holds 8 MiB for TCP and 2 MiB for UDP. The receiver buffers up to 9 MiB of each out of order.
-//   - At most 1,500 TCP flows hold data that is not being read. Beyond that, the pod with the most flows loses its newest stalled ones.
 //   - The unsent data of closed flows has shared memory of its own, of the same size. A source that holds more than is free, and more than
 //     256 KiB, can open no flow.
 //
 // After five minutes without pod traffic, the link is probed less often, so data from the end that does not dial can wait for 8 s after the
 // connection was lost.
+//
+// # Stalled flows
+//
+// A TCP flow is stalled if it has held data for 2 to 3 s without progress, as when its reader pauses. It then pins its socket's buffers,
+// which count against a pod's memory limit but not against the Go runtime's. A link limits the number of such flows (Limits.Stalled). A
+// gateway serves many hosts with one total, so it estimates the memory of all its flows, and lets the stalled ones have what the others
+// leave (Limits.Memory). A fixed number would have to leave room for a full table of flows, and so waste most of the memory.
+//
+// Beyond the limit, the host with the most stalled flows loses first, and on that host the source address with the most flows loses its
+// newest ones. A host can thus use what the others do not need, and is never reset below an equal share.
+//
+// The limit is no hard bound on memory. A flow that is slow or has only just paused has the same buffers, but does not count, because a
+// reset would punish a slow link.
 //
 // # Lanes
 //

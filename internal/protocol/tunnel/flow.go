@@ -106,6 +106,8 @@ func (f *Flow) Lifetime() context.Context { return f.lifetime }
 // isLive reports whether the flow is open or still flushes.
 func (f *Flow) isLive() bool { return f.err == nil || f.flush != nil }
 
+func (f *Flow) host() string { return f.session.opts.Host }
+
 func (f *Flow) isStream() bool { return f.Protocol == networkpb.Protocol_PROTOCOL_TCP }
 
 // isIdle reports whether the flow has transferred no data for the last 2 to 3 s.
@@ -113,9 +115,9 @@ func (f *Flow) isIdle() bool { return f.idleSweeps > stalledSweeps }
 
 // holdsData reports whether a TCP flow has unread or unsent data. A queued FIN alone does not count, because it pins no socket buffer.
 // An aborted flow that still flushes has data in its socket.
-func (f *Flow) holdsData() bool {
-	return f.err != nil || f.buffered > 0 || f.credit == 0 || f.queued > frameOverhead
-}
+func (f *Flow) holdsData() bool { return f.err != nil || f.buffered > 0 || f.hasUnsentData() }
+
+func (f *Flow) hasUnsentData() bool { return f.credit == 0 || f.queued > frameOverhead }
 
 // isStalled reports whether an open TCP flow has had unread or unsent data for 2 to 3 s without making progress. It checks the data's age
 // as well as the idle time, because a long-idle flow would otherwise count as stalled as soon as a message arrives.

@@ -5,6 +5,7 @@ package tunnel
 
 import (
 	"container/list"
+	"math"
 	"net/netip"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -16,11 +17,16 @@ type Limits struct {
 	Flows int
 	// PodFlows limits the flows of one source address. A source also gets at most seven eighths of the capacity that the others do not use.
 	PodFlows int
+	// HostShares limits each Options.Host to seven eighths of the capacity that the other hosts do not use.
+	HostShares bool
 	// DNSFlows, if set, limits the flows to port 53, which then do not count against Flows.
 	DNSFlows int
-	// Stalled limits the TCP flows that have pending data but make no progress, because each pins socket buffers. In a shared Account, it
-	// also limits the UDP flows that block on a full queue; further ones drop datagrams instead.
+	// Stalled limits the TCP flows that have pending data but make no progress, because each pins socket buffers.
 	Stalled int
+	// Memory, if set, also limits the stalled flows, to those that fit into this number of bytes beside all other flows.
+	Memory int
+	// Blocked limits the UDP flows of a shared Account that block on a full queue. Further ones drop datagrams instead.
+	Blocked int
 	// Budget is the memory, in bytes, that all flows share for receive windows beyond their initial size, for the enlarged buffers of
 	// high-throughput flows, and for queued datagrams.
 	Budget int
@@ -28,20 +34,28 @@ type Limits struct {
 	Replay int
 }
 
+// forwardedStalled limits the stalled flows on a node's connections to gateways and other nodes. Each of them continues on the link or at
+// one of the node's listeners, so it exceeds the sum of those two limits, which then alone decide. This leg pins no socket.
+const forwardedStalled = 2048
+
 // The resource limits of each kind of tunnel. Keep docs/network.md and doc.go in sync with them.
 var (
 	StreamLimits = Limits{Flows: 8192, PodFlows: 6272, Stalled: 1500, Budget: 32 << 20, Replay: 8 << 20}
 	// DatagramLimits apply to the UDP tunnel between a node and its host.
 	DatagramLimits = Limits{Flows: 2048, PodFlows: 1400, DNSFlows: 1024, Stalled: 256, Budget: 4 << 20, Replay: 2 << 20}
-	// PeerLimits apply to each connection that a node accepts from a gateway or another node. They allow less memory than StreamLimits,
+	// PeerLimits apply to each connection that a node accepts from a gateway or another node. They have a smaller budget than StreamLimits,
 	// because a node has many such connections.
-	PeerLimits = Limits{Flows: 8192, PodFlows: 6272, Stalled: 512, Budget: 8 << 20}
-	// CallerStreamLimits (TCP) and CallerDatagramLimits (UDP) limit the total of the flows that a gateway or node opens to other nodes.
-	// They fit the Helm chart's memory limit, and leave room for other hosts while one host is at its own flow limit.
-	CallerStreamLimits   = Limits{Flows: 9216, PodFlows: 6272, Stalled: 512, Budget: 16 << 20}
-	CallerDatagramLimits = Limits{Flows: 3072, PodFlows: 2304, Stalled: 128, Budget: 4 << 20}
-	// LastHopLimits limit the total of the flows that a node opens to gateways, and the total that one gateway accepts from nodes.
-	LastHopLimits = Limits{Flows: 8192, PodFlows: 6272, DNSFlows: 1024, Stalled: 256, Budget: 16 << 20}
+	PeerLimits = Limits{Flows: 8192, PodFlows: 6272, Stalled: forwardedStalled, Budget: 8 << 20}
+	// CallerStreamLimits (TCP) and CallerDatagramLimits (UDP) limit the total of the flows that a node opens to other nodes. They leave room
+	// for other hosts while one host is at its own flow limit. The latter also apply to a gateway.
+	CallerStreamLimits   = Limits{Flows: 9216, PodFlows: 6272, Stalled: forwardedStalled, Budget: 16 << 20}
+	CallerDatagramLimits = Limits{Flows: 3072, PodFlows: 2304, Blocked: 128, Budget: 4 << 20}
+	// LastHopLimits limit the total of the flows that a node opens to gateways.
+	LastHopLimits = Limits{Flows: 8192, PodFlows: 6272, DNSFlows: 1024, Stalled: forwardedStalled, Blocked: 256, Budget: 16 << 20}
+	// gatewayLimits limit the total of a gateway's flows in both directions, except for those under CallerDatagramLimits.
+	gatewayLimits = Limits{
+		Flows: 9216, PodFlows: 6272, HostShares: true, DNSFlows: 1024, Stalled: math.MaxInt, Blocked: 256, Memory: 384 << 20, Budget: 32 << 20,
+	}
 	// ListenerLimits apply to the clients of the ports on which a node itself listens. Flows that are forwarded to another host share one
 	// source address, so the limit per client must stay below PeerLimits.PodFlows, or one client could block the others.
 	ListenerLimits = Limits{Flows: 8192, PodFlows: 4096, Stalled: 512, Budget: 8 << 20}
@@ -57,12 +71,12 @@ func LinkLimits(protocol networkpb.Protocol) Limits {
 
 const (
 	dnsPort = 53
-	// shareFactor caps a source address at 7 times the free flow capacity, which is seven eighths of what the other sources do not use.
+	// shareFactor caps a source address or a host at 7 times the free flow capacity, which is seven eighths of what the others do not use.
 	shareFactor = 7
 )
 
-// quota divides a flow limit between the tunnel's two directions and their source addresses. When a source has used its share, a new TCP
-// flow is rejected, and a new UDP flow evicts an older one.
+// quota divides a flow limit between the tunnel's two directions, their hosts and their source addresses. When a host or a source has used
+// its share, a new TCP flow is rejected, and a new UDP flow evicts an older one.
 type quota struct {
 	limit, sourceLimit int
 	local, peer        direction // the flows opened by this end, and those opened by the peer
@@ -73,6 +87,7 @@ type quota struct {
 // direction counts the flows that one end has opened.
 type direction struct {
 	flows   int
+	hosts   map[string]int // the flows by Options.Host
 	sources map[netip.Addr]*source
 }
 
@@ -88,8 +103,8 @@ func newQuota(limit, sourceLimit int) quota {
 	return quota{
 		limit:       limit,
 		sourceLimit: sourceLimit,
-		local:       direction{sources: map[netip.Addr]*source{}},
-		peer:        direction{sources: map[netip.Addr]*source{}},
+		local:       direction{hosts: map[string]int{}, sources: map[netip.Addr]*source{}},
+		peer:        direction{hosts: map[string]int{}, sources: map[netip.Addr]*source{}},
 		speculative: map[*Flow]struct{}{},
 	}
 }
@@ -105,7 +120,8 @@ func (q *quota) admit(f *Flow) bool {
 		src = &source{direction: d}
 	}
 	free := min(q.limit-q.local.flows-q.peer.flows, q.limit-q.limit/8-d.flows)
-	if src.flows >= min(q.sourceLimit, shareFactor*free) {
+	hostIsFull := f.session.account.limits.HostShares && d.hosts[f.host()] >= shareFactor*free
+	if hostIsFull || src.flows >= min(q.sourceLimit, shareFactor*free) {
 		candidates := d.sources
 		if src.flows >= q.sourceLimit {
 			candidates = map[netip.Addr]*source{addr: src}
@@ -116,6 +132,7 @@ func (q *quota) admit(f *Flow) bool {
 	}
 	d.sources[addr], f.source = src, src
 	d.flows++
+	d.hosts[f.host()]++
 	src.flows++
 	if !f.isStream() {
 		f.lruEntry = src.unanswered.PushBack(f)
@@ -168,7 +185,7 @@ func (f *Flow) touch(sent bool) {
 	}
 }
 
-// leaveQuota stops counting the flow against its source's flow quota. It is idempotent.
+// leaveQuota stops counting the flow against the flow quota. It is idempotent.
 func (f *Flow) leaveQuota() {
 	src := f.source
 	if src == nil {
@@ -180,6 +197,10 @@ func (f *Flow) leaveQuota() {
 	}
 	f.source, f.lruEntry = nil, nil
 	src.direction.flows--
+	src.direction.hosts[f.host()]--
+	if src.direction.hosts[f.host()] == 0 {
+		delete(src.direction.hosts, f.host())
+	}
 	src.flows--
 	if src.flows == 0 {
 		delete(src.direction.sources, f.Source.Addr())

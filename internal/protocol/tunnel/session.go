@@ -38,11 +38,13 @@ type Stream interface {
 	Recv() (*networkpb.Batch, error)
 }
 
-// Options configure a Session. Account, Accept and LAN are optional.
+// Options configure a Session. Account, Host, Accept and LAN are optional.
 type Options struct {
 	Limits Limits
 	// Account, if set, replaces Limits with limits that the Session shares with others.
 	Account *Account
+	// Host names the Node whose flows the Session carries. An Account shares its stalled flows equally between such hosts.
+	Host string
 	// EvenIDs makes this end use even flow IDs. If both ends open flows, exactly one must set it, so that their IDs do not collide.
 	EvenIDs bool
 	// LAN tunes the Session for a local network: it sends larger batches, and gives busy flows large buffers sooner. That would add latency

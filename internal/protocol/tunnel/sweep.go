@@ -21,8 +21,8 @@ const (
 )
 
 // sweep is the Session's periodic housekeeping. It returns the unused flow-control credit of idle senders, expires idle UDP flows and stuck
-// flushes, enforces Limits.Stalled and sends the metrics report. It returns the flows' periodic callbacks, which the caller runs without
-// the mutex.
+// flushes, limits the stalled flows and sends the metrics report. It returns the flows' periodic callbacks, which the caller runs
+// without the mutex.
 func (s *Session) sweep() (watches []func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

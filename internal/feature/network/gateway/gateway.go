@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/netip"
+	"runtime/debug"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -62,6 +63,7 @@ type gateway struct {
 	hello     atomic.Pointer[networkpb.PeerHello]
 	renewAt   time.Time
 	metrics   *tunnel.Metrics
+	flows     *tunnel.Account // the total of both directions
 	icmp      *icmprelay.Relay
 	pods      *localPods // nil without NodeName
 }
@@ -101,10 +103,14 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	g.directory.Store(watch.Directory(o.Pool))
+	flows, datagrams := tunnel.NewGatewayAccounts(debug.SetMemoryLimit(-1))
+	g.flows = flows
 	client := peer.NewClient(peer.ClientOptions{
 		Identity:  g.identity,
 		Directory: g.directory.Load,
 		Hello:     g.hello.Load,
+		Streams:   flows,
+		Datagrams: datagrams,
 		Metrics:   g.metrics,
 		Clock:     o.Clock,
 		Logger:    o.Logger,

@@ -90,6 +90,7 @@ func (g *gateway) attach(ctx context.Context, running *sync.WaitGroup, r *router
 		peer.ServeNodes(ctx, listener, token, peer.ServerOptions{
 			Identity:  g.identity,
 			Directory: g.directory.Load,
+			Account:   g.flows,
 			Accept:    drainer.GateAccept(hop.serve, 0),
 			Metrics:   g.metrics,
 			Clock:     g.Clock,

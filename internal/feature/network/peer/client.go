@@ -4,6 +4,7 @@
 package peer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -29,13 +30,16 @@ const (
 
 var errReplaced = errors.New("the node has published another key or address")
 
-// ClientOptions configure a Client. All fields are required.
+// ClientOptions configure a Client. Only Streams and Datagrams are optional.
 type ClientOptions struct {
 	Identity *Identity
 	// Directory returns the current directory. It must not block.
 	Directory func() *Directory
 	// Hello returns the caller's credentials.
-	Hello   func() *networkpb.PeerHello
+	Hello func() *networkpb.PeerHello
+	// Streams and Datagrams replace a node's limits on the total of the flows with a gateway's.
+	Streams, Datagrams *tunnel.Account
+
 	Metrics *tunnel.Metrics
 	Clock   clock.WithTickerAndDelayedExecution
 	Logger  *slog.Logger
@@ -66,7 +70,8 @@ type connKey struct {
 // NewClient returns a Client, which the caller must close.
 func NewClient(o ClientOptions) *Client {
 	c := &Client{opts: o, log: ratelog.New(o.Logger, o.Clock), sessions: map[connKey]*tunnel.Session{}}
-	c.streams, c.datagrams = tunnel.NewAccount(tunnel.CallerStreamLimits), tunnel.NewAccount(tunnel.CallerDatagramLimits)
+	c.streams = cmp.Or(o.Streams, tunnel.NewAccount(tunnel.CallerStreamLimits))
+	c.datagrams = cmp.Or(o.Datagrams, tunnel.NewAccount(tunnel.CallerDatagramLimits))
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	return c
 }
@@ -106,7 +111,8 @@ func (c *Client) Open(target tunnel.Target) (*tunnel.Flow, error) {
 		if id.protocol != networkpb.Protocol_PROTOCOL_TCP {
 			account = c.datagrams
 		}
-		session := tunnel.NewSession(stream, tunnel.Options{Account: account, Metrics: c.opts.Metrics, Clock: c.opts.Clock, LAN: true})
+		o := tunnel.Options{Account: account, Host: owner.Name, Metrics: c.opts.Metrics, Clock: c.opts.Clock, LAN: true}
+		session := tunnel.NewSession(stream, o)
 		c.sessions[id] = session
 		c.running.Go(func() { c.run(id, owner.Name, session, stream) })
 	}

@@ -44,22 +44,21 @@
 //     pod that queries a name.
 //
 // The node keeps redialing the gateway, with a backoff of up to 10 s. It also dials destinations directly while it cannot review the token
-// of a gateway that it has not used for an hour, and if the gateway's machine has its own route to the source. A gateway accepts 7,168
-// flows and 896 for DNS, at most 4,096 of them from one node, and rejects further ones. The first two limits also apply to a node's flows
-// to all gateways.
+// of a gateway that it has not used for an hour, and if the gateway's machine has its own route to the source. A node opens at most
+// 7,168 flows to all gateways, and 896 for DNS.
 //
 // # The flow budget
 //
 // docs/network.md has the limits on flows. These limits apply besides:
 //
+//   - A gateway has one total for both directions, in which 1,024 flows to port 53 are separate. Only the UDP flows that it opens have a
+//     total of their own.
 //   - A source address gets at most seven eighths of the flows that the others have left. Of a gateway's or a node's flows to all hosts,
 //     that is 6,272 for TCP and 2,304 for UDP. Of a host's flows through one gateway, it is 3,584.
 //   - At most 576 TCP and 192 UDP flows wait for a node that does not respond. Further ones are dropped.
-//   - TCP flows share 16 MiB of buffers, plus 16 KiB per flow, and UDP flows share 4 MiB. One source gets half.
-//   - At most 512 TCP and 128 UDP flows hold data without making progress. Further TCP flows are reset, and further UDP flows drop
-//     datagrams.
-//
-// Besides this budget, each upload takes up to 128 KiB of a gateway's socket buffers.
+//   - A gateway's total has 32 MiB of buffers. A node's TCP flows to other nodes have 16 MiB, and so have its flows to gateways. Each TCP
+//     flow adds 16 KiB. UDP flows to nodes share 4 MiB. One source gets half.
+//   - At most 128 UDP flows to nodes, and 256 between nodes and gateways, wait for room in their queues. Further ones drop datagrams.
 //
 // # Streams
 //

@@ -6,7 +6,9 @@ package peer
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
+	"math"
 	"net/netip"
 	"strings"
 	"sync"
@@ -36,6 +38,7 @@ type lastHopBed struct {
 	client  *GatewayClient
 	host    *tunnel.Session
 	stop    func()
+	account *tunnel.Account // of the next gateway that starts
 }
 
 func echoWith(flow *tunnel.Flow, prefix string) {
@@ -52,6 +55,7 @@ func newLastHopBed(t *testing.T, user string, clk clock.WithTickerAndDelayedExec
 	node, err := NewIdentity()
 	must(t, err)
 	b := &lastHopBed{T: t, node: node, address: netip.MustParseAddrPort("127.0.0.1:0")}
+	b.account, _ = tunnel.NewGatewayAccounts(math.MaxInt64)
 	b.address = b.startGateway(user)
 	logger := slog.New(slog.DiscardHandler)
 	b.client = NewGatewayClient(t.Context(), GatewayClientOptions{
@@ -89,7 +93,7 @@ func (b *lastHopBed) startGateway(user string) netip.AddrPort {
 	var serving sync.WaitGroup
 	serving.Go(func() {
 		ServeNodes(ctx, listener, func() string { return user + " " + Audience(identity.Key) }, ServerOptions{
-			Identity: identity, Directory: func() *Directory { return directory },
+			Identity: identity, Directory: func() *Directory { return directory }, Account: b.account,
 			Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
 			Accept: func(flow *tunnel.Flow) {
 				if port := int32(flow.Destination.Port()); networkpb.Reason_name[port] != "" {
@@ -299,4 +303,44 @@ func TestOnePodCannotTakeAllFlowsOfItsHostAtAGateway(t *testing.T) {
 	}
 	b.expect(b.send(networkpb.Protocol_PROTOCOL_TCP, ownPod, 80), "flow aborted: flow_limit")
 	b.expect(b.send(networkpb.Protocol_PROTOCOL_TCP, "10.251.1.3", 80), viaGateway)
+}
+
+// TestBothDirectionsOfAGatewayShareOneTotal has 32 flows, of which one direction gets 28, and one host seven eighths of those.
+func TestBothDirectionsOfAGatewayShareOneTotal(t *testing.T) {
+	const limit, hostShare = 32, 25
+	b := newLastHopBed(t, gatewayUser, clock.RealClock{})
+	b.stop()
+	b.account = tunnel.NewAccount(tunnel.Limits{Flows: limit, PodFlows: limit, HostShares: true, Stalled: limit})
+	b.startGateway(gatewayUser)
+
+	a, id := &authority{}, newIdentity(t)
+	hello := &networkpb.PeerHello{Token: a.issue(id, time.Hour)}
+	client := NewClient(ClientOptions{
+		Identity: id, Directory: startNodes(t, 1, a), Hello: func() *networkpb.PeerHello { return hello }, Streams: b.account,
+		Metrics: tunnel.NewMetrics(nil), Clock: clocktesting.NewFakeClock(time.Now()), Logger: slog.New(slog.DiscardHandler),
+	})
+	defer client.Close()
+	openToHost := func() (flows []*tunnel.Flow) {
+		for source := range byte(limit) {
+			if flow, err := client.Open(flowTo(0, source)); err == nil {
+				flows = append(flows, flow)
+			}
+		}
+		return flows
+	}
+	flows := openToHost()
+	if len(flows) != hostShare {
+		t.Errorf("%d flows to one host were opened, want %d", len(flows), hostShare)
+	}
+	for _, flow := range flows {
+		flow.Close()
+	}
+
+	for pod := range hostShare {
+		b.expect(b.send(networkpb.Protocol_PROTOCOL_TCP, fmt.Sprint("10.251.1.", 10+pod), 80), viaGateway)
+	}
+	b.expect(b.send(networkpb.Protocol_PROTOCOL_TCP, ownPod, 80), "flow aborted: flow_limit")
+	if flows := openToHost(); len(flows) != limit-hostShare {
+		t.Errorf("%d flows to a host were opened beside those from a host, want %d", len(flows), limit-hostShare)
+	}
 }

@@ -30,7 +30,6 @@ func ServeNodes(ctx context.Context, listener net.Listener, token func() string,
 	limits := &nodeLimits{connections: map[string]int{}, byNode: map[string]int{}, bySource: map[netip.Addr]int{}}
 	s := newServer(o)
 	s.Gateway = ""
-	s.account = tunnel.NewAccount(tunnel.LastHopLimits)
 	s.greet = func(ctx context.Context, hello *networkpb.PeerHello) (*networkpb.PeerWelcome, error) {
 		if !limits.takeConnection(hello.GetNode()) {
 			return nil, errors.New("the node has too many connections")

@@ -32,7 +32,7 @@ const (
 	recordRetries, recordRetryPeriod = 20, 100 * time.Millisecond
 )
 
-// ServerOptions configure Serve. Only Gateway is optional.
+// ServerOptions configure Serve. Only Gateway and Account are optional.
 type ServerOptions struct {
 	Identity *Identity
 	// Directory returns the current directory. It must not block.
@@ -42,6 +42,8 @@ type ServerOptions struct {
 	Reviews authenticationclient.TokenReviewInterface
 	// Pool is the pod CIDR pool. Only nodes, and not gateways, may open flows with a source address in it.
 	Pool []netip.Prefix
+	// Account enforces flow and memory limits across all connections. If it is nil, each connection has its own limits.
+	Account *tunnel.Account
 	// Accept handles an incoming flow, after the server has verified that the client may use the flow's source address.
 	Accept  func(*tunnel.Flow)
 	Metrics *tunnel.Metrics
@@ -61,8 +63,6 @@ type server struct {
 	log      *ratelog.Logger
 	pending  *connlimit.Limiter
 	gateways *gateways
-	// account enforces flow and memory limits across all connections. If it is nil, each connection has its own limits.
-	account *tunnel.Account
 	// greet returns the handshake response for an authenticated client, or an error to reject it. ctx is done when the connection closes.
 	greet func(ctx context.Context, hello *networkpb.PeerHello) (*networkpb.PeerWelcome, error)
 }
@@ -114,7 +114,8 @@ func (s *server) serve(ctx context.Context, raw net.Conn) {
 	defer cancel()
 	c := newConn(ctx, tls.Server(liveness.Expose(raw, nil), s.Identity.tlsConfig()))
 	release, timer := s.pending.Add(raw.RemoteAddr(), cancel), s.Clock.AfterFunc(handshakeTimeout, cancel)
-	mayUse, err := s.welcome(ctx, c)
+	hello := &networkpb.PeerHello{}
+	mayUse, err := s.welcome(ctx, c, hello)
 	release()
 	timer.Stop()
 	if err != nil {
@@ -123,7 +124,8 @@ func (s *server) serve(ctx context.Context, raw net.Conn) {
 	}
 	session := tunnel.NewSession(c, tunnel.Options{
 		Limits:  tunnel.PeerLimits,
-		Account: s.account,
+		Account: s.Account,
+		Host:    hello.GetNode(),
 		Metrics: s.Metrics,
 		Clock:   s.Clock,
 		LAN:     true,
@@ -141,10 +143,9 @@ func (s *server) serve(ctx context.Context, raw net.Conn) {
 	session.Wait()
 }
 
-// welcome performs the server's side of the handshake and authenticates the client. mayUse reports whether that client may open flows from
-// a source address.
-func (s *server) welcome(ctx context.Context, c *conn) (mayUse func(netip.Addr) bool, err error) {
-	hello := &networkpb.PeerHello{}
+// welcome performs the server's side of the handshake, reads the client's hello and authenticates it. mayUse reports whether that client
+// may open flows from a source address.
+func (s *server) welcome(ctx context.Context, c *conn, hello *networkpb.PeerHello) (mayUse func(netip.Addr) bool, err error) {
 	if err := c.HandshakeContext(ctx); err != nil {
 		return nil, fmt.Errorf("TLS handshake: %w", err)
 	}
