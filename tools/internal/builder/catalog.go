@@ -52,6 +52,7 @@ type Set struct {
 const (
 	kubernetes = "k8s.io/kubernetes"
 	karpenter  = "sigs.k8s.io/karpenter"
+	cilium     = "github.com/cilium/cilium"
 )
 
 func kubernetesPart(name, pkg string) Part {
@@ -115,6 +116,15 @@ func pluginPart(name, module, dir string) Part {
 // karpenterCRD is the definition of one of Karpenter's resources, whose file name starts with prefix.
 func karpenterCRD(resource, prefix string) Part {
 	return Part{Name: "karpenter-" + resource + ".yaml", Folder: "karpenter", Module: karpenter, File: prefix + "_" + resource + ".yaml"}
+}
+
+// ciliumPart is a program of Cilium. Without the tag, the operator cannot assign pod CIDRs.
+func ciliumPart(name, dir string) Part {
+	p := goPart(name, "cilium", cilium, dir)
+	p.Tags = []string{"ipam_provider_operator"}
+	// Cilium expects three fields: the version, the commit and its time.
+	p.Vars = []string{"'" + cilium + "/pkg/version.ciliumVersion={version} unknown unknown'"}
+	return p
 }
 
 // Catalogue returns every part, in the order in which "all" builds them: small ones that unblock others come first.
@@ -195,6 +205,11 @@ func Catalogue() []Part {
 		karpenterCRD("nodepools", "pkg/apis/crds/karpenter.sh"),
 		karpenterCRD("nodeclaims", "pkg/apis/crds/karpenter.sh"),
 		karpenterCRD("kwoknodeclasses", "kwok/apis/crds/karpenter.kwok.sh"),
+		ciliumPart("cilium-agent", "daemon"),
+		ciliumPart("cilium-operator", "operator"),
+		ciliumPart("cilium-cni", "plugins/cilium-cni"),
+		ciliumPart("cilium-health-responder", "cilium-health/responder"),
+		ciliumPart("cilium-dbg", "cilium-dbg"),
 	}
 }
 
@@ -275,6 +290,12 @@ func Sets() []Set {
 		{
 			Name: "karpenter", Why: "make bench-burst: the autoscaler to compare with",
 			Parts: []string{"karpenter-kwok", "karpenter-nodepools.yaml", "karpenter-nodeclaims.yaml", "karpenter-kwoknodeclasses.yaml"},
+		},
+		{
+			Name: "cilium", Why: "make e2e-cilium: Cilium, after testbed and network",
+			Parts: []string{"cilium-agent", "cilium-operator", "cilium-cni", "cilium-health-responder", "cilium-dbg"},
+			// The agent compiles its BPF programs when it starts. Cilium's own image also has clang 19.
+			Needs: []string{"bpftool", "clang-19", "ipset"},
 		},
 		{Name: "network", Why: "the testbed's cluster network, after testbed", Parts: []string{"kubelet", "kube-proxy", "coredns"}},
 		{Name: "cni-extra", Why: "CNI plugins that only some hosts use", Parts: []string{"ptp", "firewall"}},
