@@ -121,7 +121,7 @@ test-release: ## What must pass before a release, in addition to CI: the race de
 .PHONY: test-full
 test-full: SELECTION := -group all -slow
 test-full: HISTORIES := 10000
-test-full: verify lint compat unit histories fuzz e2e-smoke e2e-quick e2e e2e-vm e2e-addons e2e-kind soak drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
+test-full: verify lint compat unit histories fuzz e2e-smoke e2e-quick e2e e2e-vm e2e-addons e2e-cilium e2e-kind soak drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
 	$(WITH_PARTS) go run ./test/conformance -group network
 	$(WITH_PARTS) go run ./test/conformance -group network -site
 	$(WITH_PARTS) go run ./test/conformance -group extended
@@ -304,6 +304,11 @@ e2e-addons: build ## Run monitoring, policy and storage add-ons, Ray and an NFS 
 	@$(PARTS) build gotestsum helm testbed network vm addons
 	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_BINARY="$(CURDIR)/bin/tombolo" TOMBOLO_E2E_PREBUILT="$$($(PARTS) -prebuilt bin)" \
 		gotestsum --format standard-verbose -- -count=1 -vet=off -tags addons,grpcnotrace -parallel 3 -timeout 120m $(ARGS) ./test/addons
+
+.PHONY: e2e-cilium
+e2e-cilium: ## Test the pod network beside Cilium, with and without kube-proxy, on the prebuilt Kubernetes; needs root on Debian (ARGS='-v -run TestBesideCilium/default')
+	@$(PARTS) -mixed build gotestsum helm testbed network cilium
+	PATH="$$($(PARTS) -mixed bin):$$PATH" go run ./test/framework/cmd/e2e -suite cilium $(ARGS)
 
 KIND_CACHE = $(or $(TOMBOLO_CACHE),$(HOME)/.cache/tombolo)/kind
 KIND_TEST = PATH="$(KIND_CACHE)/bin:$$($(PARTS) bin):$$PATH" TOMBOLO_KIND_CACHE="$(KIND_CACHE)" TOMBOLO_E2E_PREBUILT="$$($(PARTS) -prebuilt bin)" \

@@ -40,6 +40,7 @@ jobs:
           - {target: e2e-vm, variable: ARGS=-skip TestPowerCuts, debian: true}
           - {target: e2e-vm, variable: ARGS=-run TestPowerCuts, debian: true}
           - {target: e2e-addons, debian: true}
+          - {target: e2e-cilium, debian: true}
           - {target: e2e-kind, debian: true}
           - {target: e2e-kind, variable: ENGINE=podman, debian: true}
           - {target: e2e-kind-official}

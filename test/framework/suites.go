@@ -22,6 +22,8 @@ type Suite struct {
 	Heavy bool
 	// Long means that all of its tests are long, so -short leaves the suite out.
 	Long bool
+	// OwnTarget means that only make e2e-NAME provides its parts, so it runs only if it is named.
+	OwnTarget bool
 	// Artifacts are all that its tests use.
 	Artifacts []*Artifact
 }
@@ -36,6 +38,7 @@ func Suites() []Suite {
 		{Name: "failover", Parallel: 6, Alone: true, Long: true, Artifacts: helm(kubectlPlugin)},
 		{Name: "brokenhost", Parallel: 3, Alone: true, Long: true, Artifacts: helm(kubectlPlugin, last, releases["0.8"])},
 		{Name: "release", Parallel: 4, Alone: true, Long: true, Artifacts: helm(kubectlPlugin, last)},
+		{Name: "cilium", Parallel: 1, Alone: true, Long: true, OwnTarget: true, Artifacts: helm()},
 		{Name: "timing", Parallel: 8, Alone: true, Artifacts: basic(NetprobeBinary)},
 		{Name: "testbed", Alone: true, Dirs: []string{"test/testbed", "test/nodes", "test/fakecri", "test/vm"}},
 		{Name: "autoscale", Parallel: 8, Heavy: true, Artifacts: helm(kubectlPlugin, samplePluginImage, last)},

@@ -81,7 +81,11 @@ func TestPullRequestsRunEachStage(t *testing.T) {
 func TestNightlyWorkflowRunsEachSuite(t *testing.T) {
 	workflow := readFiles(t, ".github/workflows/nightly.yaml")
 	for _, suite := range Suites() {
-		if !strings.Contains(workflow, "{target: e2e, variable: SUITE="+suite.Name+"}") {
+		job := "{target: e2e, variable: SUITE=" + suite.Name + "}"
+		if suite.OwnTarget {
+			job = "{target: e2e-" + suite.Name + ","
+		}
+		if !strings.Contains(workflow, job) {
 			t.Errorf("nightly.yaml has no job for the suite %s", suite.Name)
 		}
 	}

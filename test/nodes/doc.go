@@ -10,7 +10,7 @@
 // [StartClusterNetwork] adds what an ordinary cluster has besides its control plane: a kubelet node with kube-proxy, and CoreDNS.
 // [StartPair] adds two more nodes to that, with a complete pod network between all three. [StartWorkers] starts two ordinary
 // nodes in place of one, each of which can lose its power, its network or its kubelet. Their kube-proxy is a process, so a test of its
-// rollout uses an [AgentStandIn].
+// rollout uses an [AgentStandIn]. [StartCilium] starts two ordinary nodes whose CNI is Cilium.
 //
 // The package must not depend on how the nodes are used. Each host serves one node, because the kubelet kills every unknown sandbox.
 //

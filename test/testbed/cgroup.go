@@ -73,6 +73,21 @@ func hierarchies() ([]hierarchy, error) {
 // runCgroup is the name, in each hierarchy, of the cgroup that holds the hosts and the control plane of a testbed.
 func runCgroup(id string) string { return "tombolo-testbed-" + id }
 
+// CgroupV2 returns the machine's mount point of cgroup v2, and the directory below it that is the root of the host's cgroup namespace. On
+// the host, that mount point shows only this directory. It fails on a machine that has only cgroup v1.
+func (h *Host) CgroupV2() (mount, dir string, err error) {
+	all, err := hierarchies()
+	if err != nil {
+		return "", "", err
+	}
+	for _, found := range all {
+		if found.unified {
+			return found.Mount, filepath.Join(found.Mount, runCgroup(h.cluster.id), h.name), nil
+		}
+	}
+	return "", "", fmt.Errorf("finding the cgroup of %s: cgroup v2 is not mounted", h.name)
+}
+
 // makeHostCgroup creates a host's cgroups in every hierarchy, with the controllers and CPUs of their parents.
 func makeHostCgroup(id, host string) error {
 	all, err := hierarchies()

@@ -165,6 +165,9 @@ func (h *Host) writeCNIConfig() error {
 	if h.opts.Bare {
 		return os.MkdirAll(h.CNIBinDir(), 0o755)
 	}
+	if h.opts.WithoutCNIConfig {
+		return nil
+	}
 	network, err := h.cniNetwork()
 	if err != nil {
 		return err

@@ -52,6 +52,8 @@ type HostOptions struct {
 	// Bare omits everything that a pod network needs: containerd's conf_dir and bin_dirs are empty, IP forwarding is off, and iptables and
 	// nft cannot be run on the host.
 	Bare bool
+	// WithoutCNIConfig leaves containerd's conf_dir empty, for a CNI that writes its own configuration.
+	WithoutCNIConfig bool
 	// Isolated omits all routes between the host's pods and the cluster's pod and Service CIDRs, in both directions.
 	Isolated bool
 	// Fleet implies Bare and Isolated, and gives the host no pod CIDR of the testbed. A testbed has room for over 200 such hosts.

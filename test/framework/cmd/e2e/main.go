@@ -112,10 +112,10 @@ func verdict(results []result) error {
 	return nil
 }
 
-// selectSuites returns the named suites, or else all that the options -short and -shared leave.
+// selectSuites returns the named suites, or else all without their own target that the options -short and -shared leave.
 func selectSuites(o options) (suites []framework.Suite, err error) {
 	if o.suites == "" {
-		leftOut := func(s framework.Suite) bool { return o.short && s.Long || o.shared && s.Alone }
+		leftOut := func(s framework.Suite) bool { return s.OwnTarget || o.short && s.Long || o.shared && s.Alone }
 		return slices.DeleteFunc(framework.Suites(), leftOut), nil
 	}
 	for name := range strings.SplitSeq(o.suites, ",") {

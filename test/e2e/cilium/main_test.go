@@ -1,0 +1,14 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package cilium
+
+import (
+	"testing"
+
+	"github.com/tombolo-dev/tombolo/test/framework"
+)
+
+func TestMain(m *testing.M) {
+	framework.Main(m)
+}

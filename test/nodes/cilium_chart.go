@@ -1,0 +1,109 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package nodes
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/test/chart"
+	"github.com/tombolo-dev/tombolo/test/repo"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+// ciliumSources returns the directory of the pinned Go module, which also has the chart and the BPF sources.
+func ciliumSources(ctx context.Context, cluster *testbed.Cluster) (string, error) {
+	if _, err := os.Stat(filepath.Join(cluster.Bin(), "cilium-agent")); err != nil {
+		return "", fmt.Errorf("%w: run make e2e-cilium", err)
+	}
+	pins := repo.Path("tools", "parts", "cilium")
+	out, err := cluster.Command(ctx, "go", "-C", pins, "mod", "download", "-json", "github.com/cilium/cilium").Output()
+	if err != nil {
+		return "", fmt.Errorf("downloading Cilium's sources: %w\n%s", err, out)
+	}
+	var module struct{ Dir string }
+	if err := json.Unmarshal(out, &module); err != nil {
+		return "", fmt.Errorf("finding Cilium's sources: %w", err)
+	}
+	return module.Dir, nil
+}
+
+// values returns the chart's values in the form of --set.
+func (c cilium) values(hosts []*testbed.Host) ([]string, error) {
+	var cidrs []string
+	for _, host := range hosts {
+		cidrs = append(cidrs, host.PodCIDR().String())
+	}
+	values := []string{
+		"hubble.enabled=false",
+		"ipam.operator.clusterPoolIPv4PodCIDRList={" + strings.Join(cidrs, ",") + "}",
+		fmt.Sprint("ipam.operator.clusterPoolIPv4MaskSize=", hosts[0].PodCIDR().Bits()),
+	}
+	switch c.mode {
+	case CiliumDefault:
+		return values, nil
+	case CiliumWithoutKubeProxy:
+		return append(values, "kubeProxyReplacement=true", "bpf.masquerade=true"), nil
+	default:
+		return nil, fmt.Errorf("mode %q is neither %s nor %s", c.mode, CiliumDefault, CiliumWithoutKubeProxy)
+	}
+}
+
+// applyChart creates the chart's objects except for its workloads, and writes the configuration that their pods would mount.
+func (c cilium) applyChart(ctx context.Context, hosts []*testbed.Host) error {
+	values, err := c.values(hosts)
+	if err != nil {
+		return err
+	}
+	manifests, err := chart.Helm(ctx, "template", "cilium", filepath.Join(c.sources, "install", "kubernetes", "cilium"),
+		"--namespace", metav1.NamespaceSystem, "--set", strings.Join(values, ","))
+	if err != nil {
+		return err
+	}
+	objects, err := chart.Objects(manifests)
+	if err != nil {
+		return err
+	}
+	var kept bytes.Buffer
+	for _, object := range objects {
+		switch object.GetKind() {
+		case "Namespace", "ConfigMap", "ServiceAccount", "ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding":
+			if err := json.NewEncoder(&kept).Encode(object); err != nil {
+				return err
+			}
+		}
+	}
+	create := c.cluster.KubectlCommand(ctx, "create", "--filename=-")
+	create.Stdin = &kept
+	if out, err := create.CombinedOutput(); err != nil {
+		return fmt.Errorf("creating its objects: %w\n%s", err, out)
+	}
+	return c.writeConfig(ctx)
+}
+
+// configDir has one file for each key of Cilium's ConfigMap.
+func (c cilium) configDir() string { return filepath.Join(c.cluster.StateDir(), "cilium-config") }
+
+func (c cilium) writeConfig(ctx context.Context) error {
+	config, err := c.cluster.Client().CoreV1().ConfigMaps(metav1.NamespaceSystem).Get(ctx, "cilium-config", metav1.GetOptions{})
+	if err != nil {
+		return err
+	}
+	if err := os.Mkdir(c.configDir(), 0o755); err != nil {
+		return err
+	}
+	for key, value := range config.Data {
+		if err := os.WriteFile(filepath.Join(c.configDir(), key), []byte(value), 0o644); err != nil {
+			return err
+		}
+	}
+	return nil
+}
