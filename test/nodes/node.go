@@ -26,6 +26,8 @@ const (
 	Kubelet Kind = "kubelet"
 	// TomboloTLS is tombolo host on the host and tombolo node outside it, with mTLS between them.
 	TomboloTLS Kind = "tombolo-tls"
+	// TomboloSSH is tombolo node outside the host, which starts tombolo host over SSH.
+	TomboloSSH Kind = "tombolo-ssh"
 	// TomboloUnix is tombolo node alone, on the host, with the host in-process.
 	TomboloUnix Kind = "tombolo-unix"
 )
@@ -69,10 +71,10 @@ func (n *Node) start(ctx context.Context, binary string) error {
 	switch n.Kind {
 	case Kubelet:
 		err = n.startKubelet(ctx)
-	case TomboloTLS, TomboloUnix:
+	case TomboloTLS, TomboloSSH, TomboloUnix:
 		err = n.startTombolo(ctx, binary)
 	default:
-		err = fmt.Errorf("kind %q is none of %s, %s, %s", n.Kind, Kubelet, TomboloTLS, TomboloUnix)
+		err = fmt.Errorf("kind %q is none of %s, %s, %s, %s", n.Kind, Kubelet, TomboloTLS, TomboloSSH, TomboloUnix)
 	}
 	if err == nil {
 		err = n.awaitReady(ctx)
@@ -84,7 +86,7 @@ func (n *Node) start(ctx context.Context, binary string) error {
 }
 
 // startTombolo starts tombolo node, and tombolo host if the kind has one.
-func (n *Node) startTombolo(ctx context.Context, binary string) error {
+func (n *Node) startTombolo(ctx context.Context, binary string) (err error) {
 	l := &Tombolo{
 		Setup:       &Setup{Cluster: n.cluster, Binary: binary},
 		NodeName:    n.Name(),
@@ -99,10 +101,16 @@ func (n *Node) startTombolo(ctx context.Context, binary string) error {
 	if err := l.Setup.CreateCA(ctx, filepath.Join(n.Host.Dir(), "link")); err != nil {
 		return err
 	}
+	if n.Kind == TomboloSSH {
+		l.SSHUser = testbed.SSHUser
+		if l.SSH, err = n.Host.StartSSH(ctx); err != nil {
+			return err
+		}
+	}
 	if err := l.PrepareNode(ctx); err != nil {
 		return err
 	}
-	if !l.InProcess {
+	if n.Kind == TomboloTLS {
 		if err := l.StartHostProcess(); err != nil {
 			return err
 		}
@@ -135,13 +143,18 @@ func (n *Node) Stop(ctx context.Context) error {
 	return errors.Join(failed...)
 }
 
-// RestartHost replaces the tombolo host process of a TomboloTLS node, without waiting for the link. It must not run concurrently with
-// other methods.
+// RestartHost replaces the tombolo host process, without waiting for the link. Over SSH, it restarts the node process for that. It must not
+// run concurrently with other methods.
 func (n *Node) RestartHost(ctx context.Context) error {
-	if n.Kind != TomboloTLS {
-		return fmt.Errorf("restarting the host of %s: the kind must be %s", n.Name(), TomboloTLS)
+	if n.Kind != TomboloTLS && n.Kind != TomboloSSH {
+		return fmt.Errorf("restarting the host of %s: the kind must be %s or %s", n.Name(), TomboloTLS, TomboloSSH)
 	}
 	if err := n.Processes[0].Stop(ctx); err != nil {
+		return err
+	}
+	if n.Kind == TomboloSSH {
+		err := n.tombolo.StartNodeProcess()
+		n.Processes[0] = n.tombolo.NodeProcess
 		return err
 	}
 	if err := n.tombolo.StartHostProcess(); err != nil {

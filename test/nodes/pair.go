@@ -29,6 +29,11 @@ const (
 	gatewayStatus = "127.0.0.1:8471"
 )
 
+// GatewayFlags returns the flags with which a node uses the gateway of [StartGateway] in both directions.
+func GatewayFlags() []string {
+	return []string{"--preserve-source-ip", "--gateway-service-account=" + gatewayAccount}
+}
+
 // fullProfile holds the network flags that the chart's "profile: full" sets.
 var fullProfile = []string{
 	"--pod-to-pod", "--direct-endpoints", "--network-policy", "--preserve-source-ip", "--host-network-routes", "--host-network-inbound",
@@ -89,7 +94,8 @@ func StartPair(ctx context.Context, cluster *testbed.Cluster, o PairOptions) err
 	}
 	// The pool is a subnet of the testbed's block, because the control plane needs a route to it.
 	pool := hosts[0].PodCIDR()
-	group.Go(func() error { return startGateway(ctx, cluster, worker, o.Binary, pool) })
+	group.Go(func() error { return cluster.AddRoute(ctx, pool, worker) })
+	group.Go(func() error { return StartGateway(ctx, cluster, worker, o.Binary, pool) })
 	for i, host := range hosts {
 		block := pool.Addr().As4()
 		block[2] += byte(i)
@@ -104,7 +110,7 @@ func StartPair(ctx context.Context, cluster *testbed.Cluster, o PairOptions) err
 // that a [testbed.Path] of the host carries its link.
 func StartFullProfile(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host, binary string) (*Node, error) {
 	_, err := startWorker(ctx, cluster, testbed.HostOptions{Internet: true, WithoutImages: true})
-	if err := errors.Join(err, authorizeFullProfile(ctx, cluster, host.Name())); err != nil {
+	if err := errors.Join(err, AuthorizeFullProfile(ctx, cluster, "system:node:"+host.Name())); err != nil {
 		return nil, err
 	}
 	pool := host.PodCIDR()
@@ -112,8 +118,9 @@ func StartFullProfile(ctx context.Context, cluster *testbed.Cluster, host *testb
 	return Start(ctx, cluster, host, TomboloTLS, binary, slices.Concat(args, fullProfile)...)
 }
 
-func authorizeFullProfile(ctx context.Context, cluster *testbed.Cluster, node string) error {
-	return authorize(ctx, cluster, "system:node:"+node,
+// AuthorizeFullProfile lets the user of a node process watch what the full profile needs.
+func AuthorizeFullProfile(ctx context.Context, cluster *testbed.Cluster, user string) error {
+	return authorize(ctx, cluster, user,
 		readRule(v1.GroupName, "namespaces", "nodes", "pods"), readRule(coordinationv1.GroupName, "leases"),
 		readRule(discoveryv1.GroupName, "endpointslices"), readRule(networkingv1.GroupName, "networkpolicies", "servicecidrs"))
 }
@@ -162,7 +169,7 @@ func startRemote(ctx context.Context, cluster *testbed.Cluster, host *testbed.Ho
 	address := machine.PodCIDR().Addr().Next()
 	// With this source address, replies also pass through the worker, whose kube-proxy drops the packets of half-seen connections.
 	_, err = machine.Exec(ctx, "sh", "-ec", fmt.Sprintf("ip address add %[1]s dev lo; ip route replace default via %[2]s src %[1]s", address, worker.Address()))
-	if err := errors.Join(err, worker.AddRoute(ctx, machine.PodCIDR(), machine), authorizeFullProfile(ctx, cluster, host.Name())); err != nil {
+	if err := errors.Join(err, worker.AddRoute(ctx, machine.PodCIDR(), machine), AuthorizeFullProfile(ctx, cluster, "system:node:"+host.Name())); err != nil {
 		return err
 	}
 	args = slices.Concat(args, fullProfile)
@@ -175,11 +182,11 @@ func startRemote(ctx context.Context, cluster *testbed.Cluster, host *testbed.Ho
 	return n.start(ctx, o.Binary)
 }
 
-// startGateway runs tombolo gateway on the worker, and routes the control plane's traffic to the pool through it.
-func startGateway(ctx context.Context, cluster *testbed.Cluster, worker *testbed.Host, binary string, pool netip.Prefix) error {
+// StartGateway runs tombolo gateway on the worker.
+func StartGateway(ctx context.Context, cluster *testbed.Cluster, worker *testbed.Host, binary string, pool netip.Prefix) error {
 	account := &v1.ServiceAccount{Name: gatewayName}
 	_, err := cluster.Client().CoreV1().ServiceAccounts(metav1.NamespaceSystem).Create(ctx, account, metav1.CreateOptions{})
-	if err := errors.Join(err, cluster.AddRoute(ctx, pool, worker), authorize(ctx, cluster, gatewayName,
+	if err := errors.Join(err, authorize(ctx, cluster, gatewayName,
 		readRule(v1.GroupName, "nodes", "pods"), readRule(coordinationv1.GroupName, "leases"),
 		rbacv1.PolicyRule{
 			APIGroups:     []string{v1.GroupName},

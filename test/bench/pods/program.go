@@ -100,6 +100,18 @@ func (p Pod) Pause(ctx context.Context) error { return p.controlTask(ctx, "pause
 // Resume reverses Pause.
 func (p Pod) Resume(ctx context.Context) error { return p.controlTask(ctx, "resume") }
 
+// SetCongestionControl makes an algorithm that of the pod's new TCP connections to other machines.
+func (p Pod) SetCongestionControl(ctx context.Context, algorithm string) error {
+	pid, err := p.Host.Crictl(ctx, "inspect", "--output=go-template", "--template={{.info.pid}}", p.container)
+	if err != nil {
+		return err
+	}
+	// The sysctl of a namespace accepts only the algorithms that the machine allows.
+	const script = `ip route replace $(ip route show default | sed 's/ congctl.*//') congctl lock "$0"`
+	_, err = p.Host.Exec(ctx, "nsenter", "--net", "--target", strings.TrimSpace(pid), "sh", "-ec", script, algorithm)
+	return err
+}
+
 func (p Pod) controlTask(ctx context.Context, command string) error {
 	_, err := p.Host.Exec(ctx, "ctr", "--namespace", "k8s.io", "tasks", command, p.container)
 	return err

@@ -4,10 +4,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -26,6 +28,7 @@ type cell struct {
 	site             *site
 	scenario         scenario
 	warmUp, duration time.Duration
+	runs             int
 	// idle is set if the scenario has the latency rows.
 	idle *responsiveness
 	rows []row
@@ -35,14 +38,16 @@ func (c *cell) measure(ctx context.Context) error {
 	if err := c.site.enter(ctx, c.scenario); err != nil {
 		return err
 	}
-	s := c.scenario
+	s, many := c.scenario, c.scenario.profile.connections
 	for _, step := range []struct {
 		selected bool
 		run      func() error
 	}{
 		{s.has(groupLatency), func() error { return c.measureIdle(ctx) }},
-		{s.has(groupDownload) || s.has(groupLatency), func() error { return c.measureTransfer(ctx, loadDownload, s.has(groupDownload)) }},
-		{s.has(groupUpload) || s.has(groupLatency), func() error { return c.measureTransfer(ctx, loadUpload, s.has(groupUpload)) }},
+		{s.has(groupDownload) || s.has(groupLatency), func() error { return c.measureTransfer(ctx, loadDownload, many, s.has(groupDownload)) }},
+		{s.has(groupUpload) || s.has(groupLatency), func() error { return c.measureTransfer(ctx, loadUpload, many, s.has(groupUpload)) }},
+		{s.has(groupSingle), func() error { return c.compareTransfer(ctx, loadDownload, 1) }},
+		{s.has(groupSingle), func() error { return c.compareTransfer(ctx, loadUpload, 1) }},
 		{s.has(groupRequests), func() error { return c.measureRequests(ctx) }},
 		{s.has(groupFairness), func() error { return c.measureFairness(ctx, loadDownload) }},
 		{s.has(groupFairness), func() error { return c.measureFairness(ctx, loadUpload) }},
@@ -80,13 +85,27 @@ func (c *cell) apply(ctx context.Context, from client, l load, connections int) 
 	return from.run(ctx, j)
 }
 
+// median runs a load of the busy pod until it has c.runs outcomes, and returns the one in the middle.
+func (c *cell) median(ctx context.Context, l load, connections int, outcomes ...outcome) (outcome, error) {
+	for len(outcomes) < c.runs {
+		o, err := c.apply(ctx, c.site.busy, l, connections)
+		if err != nil {
+			return o, err
+		}
+		outcomes = append(outcomes, o)
+	}
+	slices.SortFunc(outcomes, func(a, b outcome) int {
+		return cmp.Or(cmp.Compare(a.Bytes, b.Bytes), cmp.Compare(len(a.Latencies), len(b.Latencies)))
+	})
+	return outcomes[len(outcomes)/2], nil
+}
+
 func (c *cell) mbits(o outcome) float64 { return flow.Work{Count: o.Bytes, Took: c.duration}.Mbits() }
 
 // measureTransfer saturates one direction from a pod. It adds the throughput row if compare is set, and the latency rows if the
 // scenario has them.
-func (c *cell) measureTransfer(ctx context.Context, l load, compare bool) error {
-	p := c.scenario.profile
-	j, err := c.nextJob(ctx, l, p.connections)
+func (c *cell) measureTransfer(ctx context.Context, l load, connections int, compare bool) error {
+	j, err := c.nextJob(ctx, l, connections)
 	if err != nil {
 		return err
 	}
@@ -103,26 +122,38 @@ func (c *cell) measureTransfer(ctx context.Context, l load, compare bool) error 
 		return err
 	}
 	if compare {
-		plain, err := c.apply(ctx, c.site.plain, l, p.connections)
-		if err != nil {
+		if err := c.compareTransfer(ctx, l, connections, tombolo); err != nil {
 			return err
 		}
-		if plain.Bytes == 0 {
-			return errNothingCompleted
-		}
-		c.add(row{
-			Title:         fmt.Sprintf("%s on %s, Mbit/s", l, countConnections(p.connections)),
-			Tombolo:       c.mbits(tombolo),
-			Reference:     c.mbits(plain),
-			ReferenceName: plainTCP,
-			Target:        results.Target{AtLeast: p.leastRatio},
-		})
 	}
 	if loaded != nil {
 		for _, r := range loaded.rows(c.idle, l) {
 			c.add(r)
 		}
 	}
+	return nil
+}
+
+// compareTransfer adds the throughput row of a load, of whose runs some may be done.
+func (c *cell) compareTransfer(ctx context.Context, l load, connections int, done ...outcome) error {
+	tombolo, err := c.median(ctx, l, connections, done...)
+	if err != nil {
+		return err
+	}
+	plain, err := c.apply(ctx, c.site.plain, l, connections)
+	if err != nil {
+		return err
+	}
+	if plain.Bytes == 0 {
+		return errNothingCompleted
+	}
+	c.add(row{
+		Title:         fmt.Sprintf("%s on %s, Mbit/s", l, countConnections(connections)),
+		Tombolo:       c.mbits(tombolo),
+		Reference:     c.mbits(plain),
+		ReferenceName: plainTCP,
+		Target:        results.Target{AtLeast: c.scenario.profile.leastRatio},
+	})
 	return nil
 }
 
@@ -145,7 +176,7 @@ func (c *cell) measureIdle(ctx context.Context) (err error) {
 }
 
 func (c *cell) measureRequests(ctx context.Context) error {
-	tombolo, err := c.apply(ctx, c.site.busy, loadRequests, manyConnections)
+	tombolo, err := c.median(ctx, loadRequests, manyConnections)
 	if err != nil {
 		return err
 	}

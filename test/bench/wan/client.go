@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/tombolo-dev/tombolo/test/bench/flow"
+	"github.com/tombolo-dev/tombolo/test/bench/pods"
 )
 
 // A load is what a client does.
@@ -47,6 +48,8 @@ type outcome struct {
 type client struct {
 	exec    func(ctx context.Context, args ...string) (string, error)
 	address string
+	// pod is the zero value for a process on the host.
+	pod pods.Pod
 }
 
 // run runs a job against the client's server.

@@ -11,15 +11,18 @@
 //
 // The path forwards IP packets between two TUN devices, with a delay, random loss (-seed), a rate and a tail-drop queue of one round trip
 // in each direction. Only the traffic between the host and the cluster crosses it. The routes lock the congestion control (-congestion) at
-// both ends, and "tombolo host" restarts for each profile and congestion control. Besides the profiles (-profiles) of the results, "clean"
+// both ends and in the pods, and "tombolo host" restarts for each profile and congestion control. Besides the profiles (-profiles) of the results, "clean"
 // is "lossy" without loss, and measures only fairness. On "fast", the kernel's default send buffer limits a plain connection.
 //
 // -links selects among tls, where the node dials the host; pool, where the host dials the pod of another slot, which forwards the
-// connection; and wss, where nginx on the cluster's side of the path precedes that pod. -serial measures one link at a time.
+// connection; wss, where nginx on the cluster's side of the path precedes that pod; and ssh, which has one TCP connection and therefore
+// misses the targets for many. -serial measures one link at a time. The backend's node has a gateway, so the pods' connections are packets, except over ssh.
 //
-// Each load runs for 3 seconds (-warm-up) before the receiver counts it for 8 seconds (-duration). -rows selects the loads:
+// Each load runs for 3 seconds (-warm-up) before the receiver counts it for 8 seconds (-duration). With -runs, the median of
+// that many runs of Tombolo counts. -rows selects the loads:
 //
 //   - download and upload: 16 connections, or one on "fast".
+//   - single: a download and an upload on one connection.
 //   - requests: 16 open connections, each with one request in flight for a response of 20 kB.
 //   - latency: five times a second during the download and the upload, one unary call from the node to the host, one uncached query from
 //     another pod to the cluster DNS, and a check of the Node. A failure counts as 5 s. A request to the kubelet API's /logs triggers the

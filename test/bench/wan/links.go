@@ -18,28 +18,38 @@ const (
 	linkTLS  = "tls"
 	linkPool = "pool"
 	linkWSS  = "wss"
+	linkSSH  = "ssh"
 )
 
-var allLinks = []string{linkTLS, linkPool, linkWSS}
+var allLinks = []string{linkTLS, linkPool, linkWSS, linkSSH}
 
 // nodeArgs are flags of every node.
-var nodeArgs = []string{
+var nodeArgs = append(nodes.GatewayFlags(),
 	"--cluster-network=on",
 	"--enable-system-log-handler",                                // for site.callHost
 	"--eviction-hard=memory.available<100Mi,nodefs.available<1%", // the default evicts the pods on a nearly full disk
+)
+
+// dialedLinks has the links whose node dials the host. These nodes share an address, and a pool's hosts claim the lowest pod CIDRs.
+var dialedLinks = map[string]struct {
+	kind              nodes.Kind
+	podCIDR, peerPort string
+}{
+	linkTLS: {nodes.TomboloTLS, "10.251.254.0/24", "18472"},
+	linkSSH: {nodes.TomboloSSH, "10.251.255.0/24", "18473"},
 }
 
-// startTLS starts a host that its node dials.
-func (r *rig) startTLS(ctx context.Context, s *site) (err error) {
-	const name = "edge"
+// startDialed starts a host that its node dials.
+func (r *rig) startDialed(ctx context.Context, s *site) (err error) {
+	name, link := "edge-"+s.link, dialedLinks[s.link]
 	if s.host, err = r.cluster.AddHost(ctx, name, testbed.HostOptions{Bare: true, Isolated: true}); err != nil {
 		return err
 	}
-	if err := nodes.AuthorizeClusterNetwork(ctx, r.cluster, name); err != nil {
+	if err := nodes.AuthorizeFullProfile(ctx, r.cluster, "system:node:"+name); err != nil {
 		return err
 	}
-	args := append([]string{"--pod-cidr=" + s.host.PodCIDR().String()}, nodeArgs...)
-	node, err := nodes.Start(ctx, r.cluster, s.host, nodes.TomboloTLS, r.options.tombolo, args...)
+	args := append([]string{"--pod-cidr=" + link.podCIDR, "--peer-port=" + link.peerPort}, nodeArgs...)
+	node, err := nodes.Start(ctx, r.cluster, s.host, link.kind, r.options.tombolo, args...)
 	if err != nil {
 		return err
 	}
@@ -50,6 +60,9 @@ func (r *rig) startTLS(ctx context.Context, s *site) (err error) {
 // startPool starts a pool and lets the hosts of the sites join it. As behind a Service, most connections to a pool arrive at the pod of
 // another slot, so all of them do here: at the last pod, whose slot stays free.
 func (r *rig) startPool(ctx context.Context, sites []*site) (err error) {
+	if err := nodes.AuthorizeFullProfile(ctx, r.cluster, fleet.Account); err != nil {
+		return err
+	}
 	r.pool, err = fleet.Start(ctx, r.cluster, fleet.Options{
 		Binary:         r.options.tombolo,
 		Size:           len(sites) + 1,

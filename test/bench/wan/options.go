@@ -23,6 +23,7 @@ type options struct {
 	scenarios                    []scenario
 	warmUp, duration             time.Duration
 	seed                         uint64
+	runs                         int
 	serial                       bool
 }
 
@@ -60,6 +61,7 @@ func parseOptions(args []string) (*options, error) {
 	flags.Var(&groups, "rows", "comma-separated groups of rows of "+strings.Join(allGroups, ",")+" (default: by profile)")
 	flags.DurationVar(&o.warmUp, "warm-up", 3*time.Second, "time for which each load runs before it is counted")
 	flags.DurationVar(&o.duration, "duration", 8*time.Second, "time for which each load is counted")
+	flags.IntVar(&o.runs, "runs", 1, "number of runs of Tombolo's transfers and requests, of which the median counts")
 	flags.Uint64Var(&o.seed, "seed", 1, "seed of the packet loss")
 	flags.BoolVar(&o.serial, "serial", false, "measure one link at a time on every profile")
 	flags.StringVar(&o.output, "output", "bin/wan.json", "file for all rows")
@@ -71,6 +73,8 @@ func parseOptions(args []string) (*options, error) {
 	switch {
 	case flags.NArg() > 0:
 		return nil, fmt.Errorf("unexpected argument %q: set only flags", flags.Arg(0))
+	case o.runs < 1:
+		return nil, errors.New("-runs must be at least 1")
 	case o.warmUp < 0 || o.warmUp > maxDuration:
 		return nil, fmt.Errorf("-warm-up must be from 0s to %s", maxDuration)
 	case o.duration < time.Second || o.duration > maxDuration:

@@ -12,7 +12,7 @@ import (
 
 func TestParseOptionsNamesTheBadFlag(t *testing.T) {
 	for _, args := range [][]string{
-		{"-links", "tls,ssh"}, {"-profiles", ""}, {"-congestion", "reno"}, {"-rows", "udp"}, {"-duration", "0s"}, {"-warm-up", "-1s"},
+		{"-links", "tls,udp"}, {"-runs", "0"}, {"-profiles", ""}, {"-congestion", "reno"}, {"-rows", "udp"}, {"-duration", "0s"}, {"-warm-up", "-1s"},
 	} {
 		if _, err := parseOptions(args); err == nil || !strings.Contains(err.Error(), args[0]) {
 			t.Errorf("parseOptions(%q) = %v, want an error that names %s", args, err, args[0])

@@ -27,7 +27,7 @@ const axisOctaves = 5
 
 const missedColor = "#d0342c"
 
-var linkColors = []string{"#2f74c0", "#1d9a6c", "#9a5fc9"}
+var linkColors = []string{"#2f74c0", "#1d9a6c", "#9a5fc9", "#c9792f"}
 
 // svg draws one panel per scenario and one line per title, with a dot for each link's ratio.
 func (r *report) svg() string {

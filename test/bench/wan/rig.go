@@ -28,6 +28,7 @@ type rig struct {
 	cluster *testbed.Cluster
 	options *options
 	program pods.Program
+	backend pods.Pod
 	// pool is nil if no link needs it.
 	pool  *fleet.Pool
 	sites []*site
@@ -43,8 +44,8 @@ func (r *rig) start(ctx context.Context) (err error) {
 	for _, link := range r.options.links {
 		s := &site{link: link, cluster: r.cluster}
 		r.sites = append(r.sites, s)
-		if link == linkTLS {
-			group.Go(func() error { return r.startTLS(ctx, s) })
+		if _, dialed := dialedLinks[link]; dialed {
+			group.Go(func() error { return r.startDialed(ctx, s) })
 		} else {
 			pooled = append(pooled, s)
 		}
@@ -69,7 +70,7 @@ func (r *rig) start(ctx context.Context) (err error) {
 	})
 }
 
-// startBackend starts a kubelet node with the cluster DNS and the backend's pod, and returns the address of its Service.
+// startBackend starts a kubelet node with the cluster DNS, a gateway and the backend's pod, and returns the address of its Service.
 func (r *rig) startBackend(ctx context.Context) (string, error) {
 	worker, err := nodes.StartClusterNetwork(ctx, r.cluster)
 	if err != nil {
@@ -78,7 +79,10 @@ func (r *rig) startBackend(ctx context.Context) (string, error) {
 	if err := r.cluster.AddRoute(ctx, r.cluster.ServiceCIDR(), worker.Host); err != nil {
 		return "", err
 	}
-	if _, err := r.program.Start(ctx, backendName, worker.Name(), worker.Host); err != nil {
+	if err := nodes.StartGateway(ctx, r.cluster, worker.Host, r.options.tombolo, testbed.TomboloPool()); err != nil {
+		return "", err
+	}
+	if r.backend, err = r.program.Start(ctx, backendName, worker.Name(), worker.Host); err != nil {
 		return "", err
 	}
 	clusterIP, err := pods.CreateService(ctx, r.cluster, backendName, v1.ServicePort{Port: serverPort})
@@ -89,6 +93,9 @@ func serverAt(ip string) string { return net.JoinHostPort(ip, strconv.Itoa(serve
 
 // measure returns the rows of a scenario for all links. A link's rows end at its first failure.
 func (r *rig) measure(ctx context.Context, s scenario) ([]row, error) {
+	if err := r.backend.SetCongestionControl(ctx, s.congestion); err != nil {
+		return nil, err
+	}
 	rows, failures := make([][]row, len(r.sites)), make([]error, len(r.sites))
 	var group errgroup.Group
 	if s.profile.exclusive || r.options.serial {
@@ -96,7 +103,7 @@ func (r *rig) measure(ctx context.Context, s scenario) ([]row, error) {
 	}
 	for i, site := range r.sites {
 		group.Go(func() error {
-			c := &cell{site: site, scenario: s, warmUp: r.options.warmUp, duration: r.options.duration}
+			c := &cell{site: site, scenario: s, warmUp: r.options.warmUp, duration: r.options.duration, runs: r.options.runs}
 			if err := c.measure(ctx); err != nil {
 				failures[i] = fmt.Errorf("measuring %s on %s with %s: %w", site.link, s.profile.name, s.congestion, err)
 			}

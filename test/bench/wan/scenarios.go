@@ -21,6 +21,7 @@ const (
 const (
 	groupDownload = "download"
 	groupUpload   = "upload"
+	groupSingle   = "single"
 	groupRequests = "requests"
 	groupLatency  = "latency"
 	groupFairness = "fairness"
@@ -28,7 +29,7 @@ const (
 
 var (
 	allCongestion = []string{cubic, bbr}
-	allGroups     = []string{groupDownload, groupUpload, groupRequests, groupLatency, groupFairness}
+	allGroups     = []string{groupDownload, groupUpload, groupSingle, groupRequests, groupLatency, groupFairness}
 )
 
 // manyConnections is the number of connections of a busy pod.
@@ -60,7 +61,7 @@ var profiles = []profile{
 		name:        "mobile",
 		path:        testbed.PathProfile{Mbits: 10, RoundTrip: 120 * time.Millisecond, Loss: 0.015},
 		congestion:  allCongestion,
-		groups:      []string{groupDownload, groupUpload, groupRequests},
+		groups:      []string{groupDownload, groupUpload, groupSingle, groupRequests},
 		connections: manyConnections,
 		leastRatio:  0.7,
 	},

@@ -45,7 +45,7 @@ func (s *site) startClients(ctx context.Context, program pods.Program, service, 
 	for name, c := range map[string]*client{"busy": &s.busy, "neighbor": &s.neighbor} {
 		group.Go(func() error {
 			pod, err := program.Start(ctx, s.link+"-"+name, s.node, s.host)
-			*c = client{address: service, exec: pod.Exec}
+			*c = client{address: service, exec: pod.Exec, pod: pod}
 			return err
 		})
 	}
@@ -57,6 +57,9 @@ func (s *site) startClients(ctx context.Context, program pods.Program, service, 
 func (s *site) enter(ctx context.Context, sc scenario) error {
 	s.path.SetProfile(sc.profile.path)
 	if err := s.path.SetCongestionControl(ctx, sc.congestion); err != nil {
+		return err
+	}
+	if err := errors.Join(s.busy.pod.SetCongestionControl(ctx, sc.congestion), s.neighbor.pod.SetCongestionControl(ctx, sc.congestion)); err != nil {
 		return err
 	}
 	if err := s.restartHost(ctx); err != nil {
