@@ -33,9 +33,10 @@ func newGatewayCommand(p *process) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "gateway",
 		Short: "Route traffic from an ordinary (kubelet) node and its pods to the pods on Tombolo hosts",
-		Long: `Routes this machine's traffic to the pod network pool into a network namespace of its own, and passes each TCP or UDP flow to the
+		Long: `Routes this machine's traffic to the pod network pool into an interface of its own, and passes each TCP or UDP connection to the
 Tombolo node that runs its destination. Run it on every ordinary node, on the host network, with the capabilities NET_ADMIN,
-NET_BIND_SERVICE, NET_RAW and SYS_ADMIN. It drops the last two once the namespace exists, and removes its route when it exits.
+NET_BIND_SERVICE, MKNOD, NET_RAW and SYS_ADMIN. It drops the last three once it has started. It removes its interface and its route
+when it exits, unless its DaemonSet will replace it.
 
 The Helm chart runs this command as a DaemonSet if gateway.enabled is set.`,
 		Example: `  tombolo gateway --service-account tombolo/tombolo--gateway`,

@@ -997,7 +997,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-              add: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SYS_ADMIN] # the gateway drops the last two once its network namespace exists
+              add: [NET_ADMIN, NET_BIND_SERVICE, MKNOD, NET_RAW, SYS_ADMIN] # the gateway drops the last three once its network namespace exists
           volumeMounts:
             - name: account
               mountPath: /var/run/secrets/kubernetes.io/serviceaccount

@@ -92,6 +92,7 @@ func openNetwork(ctx context.Context, s *Stack) (component, error) {
 	agent := networkhost.New(networkhost.Options{
 		RootDir: filepath.Clean(o.RootDir), Program: o.Program, ReadOnly: o.Inspect, Runtime: s.runtime,
 		Clock: o.Clock, Logger: o.Logger, Registerer: o.NetworkRegisterer, SiteCIDR: o.Settings.SiteNetwork(), Lanes: o.Lanes,
+		FlowsOnly: o.Lanes == nil, // without lanes, a single transfer on a lossy WAN is up to a fifth slower as packets
 	})
 	prestop.Register(ctx, agent.Drain)
 	return component{

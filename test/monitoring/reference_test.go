@@ -66,7 +66,7 @@ var sections = []section{
 			"A *flow* is one TCP connection, UDP exchange or ICMP echo exchange of a pod.\n\nPrometheus cannot always reach a host, so each " +
 			"host reports some counts to its node process, which adds them to its own metrics. These counts are the DNS queries, the " +
 			"dropped datagrams, and the flows that the host reset because too many were open.",
-		from: []string{"internal/protocol/tunnel/"},
+		from: []string{"internal/protocol/tunnel/", "internal/feature/network/packets/"},
 	},
 	{
 		title: hostSection,

@@ -230,9 +230,9 @@ spec:
             capabilities:
               drop: [ALL]
               {{- if $gateway.netRaw }}
-              add: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SYS_ADMIN] # the gateway drops the last two once its network namespace exists
+              add: [NET_ADMIN, NET_BIND_SERVICE, MKNOD, NET_RAW, SYS_ADMIN] # the gateway drops the last three once its network namespace exists
               {{- else }}
-              add: [NET_ADMIN, NET_BIND_SERVICE, SYS_ADMIN] # the gateway drops SYS_ADMIN once its network namespace exists
+              add: [NET_ADMIN, NET_BIND_SERVICE, MKNOD, SYS_ADMIN] # the gateway drops the last two once its network namespace exists
               {{- end }}
           volumeMounts:
             - name: account

@@ -17,7 +17,7 @@ tests:
     asserts:
       - equal:
           path: spec.template.spec.containers[0].securityContext
-          value: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL], add: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SYS_ADMIN]}}
+          value: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL], add: [NET_ADMIN, NET_BIND_SERVICE, MKNOD, NET_RAW, SYS_ADMIN]}}
       - lengthEqual: {path: spec.template.spec.volumes, count: 1}
       - exists: {path: 'spec.template.spec.volumes[0].projected'}
   - it: has the SELinux type spc_t, whatever the node pods have
@@ -39,7 +39,7 @@ tests:
     set: {gateway: {netRaw: false}}
     documentSelector: {path: kind, value: DaemonSet}
     asserts:
-      - equal: {path: 'spec.template.spec.containers[0].securityContext.capabilities.add', value: [NET_ADMIN, NET_BIND_SERVICE, SYS_ADMIN]}
+      - equal: {path: 'spec.template.spec.containers[0].securityContext.capabilities.add', value: [NET_ADMIN, NET_BIND_SERVICE, MKNOD, SYS_ADMIN]}
   - it: runs only on ordinary Linux nodes
     documentSelector: {path: kind, value: DaemonSet}
     set: {platform: eks}

@@ -35,12 +35,12 @@ func RecycleChunk(data []byte) {
 // Recycle empties a batch that has been encoded, and reuses its chunks.
 func (b *Batch) Recycle() {
 	for _, frame := range b.GetFrames() {
-		RecycleChunk(frame.GetData())
+		frame.Recycle()
 	}
 	b.Frames = nil
 }
 
-// Decode is like proto.Unmarshal for an empty batch, but copies full payloads into chunks, and enforces MaxElements.
+// Decode is like proto.Unmarshal for an empty batch, but copies full payloads and packets into pooled buffers, and enforces MaxElements.
 func (b *Batch) Decode(wire []byte) error {
 	return decodeFrames(wire, &decoder{message: b, frames: &b.Frames})
 }
@@ -54,13 +54,17 @@ func (s *Segment) Decode(wire []byte) error {
 }
 
 func decodeFrames(wire []byte, d *decoder) error {
-	for len(wire) > ChunkBytes {
+	for len(wire) > 0 && wire[0] == framesTag {
 		_, _, n := protowire.ConsumeField(wire)
 		if n < 0 {
 			return protowire.ParseError(n)
 		}
-		if flow, offset := chunkHeader(wire[:n]); offset > 0 {
-			d.addChunk(flow, append(NewChunk()[:0], wire[offset:n]...))
+		if header, ok := parsePayloadHeader(wire[:n]); ok {
+			payload, err := d.addPayload(header)
+			if err != nil {
+				return err
+			}
+			copy(payload, wire[header.offset:n])
 		} else if err := d.merge(wire[:n]); err != nil {
 			return err
 		}
@@ -69,16 +73,31 @@ func decodeFrames(wire []byte, d *decoder) error {
 	return d.merge(wire)
 }
 
-// chunkHeader returns the flow and the offset of the payload if a field of a Batch or Segment is a frame with only a flow and a full
-// payload, in this order. The offset is 0 for any other field. The field may be cut off after its header.
-func chunkHeader(field []byte) (flow uint64, offset int) {
+// payloadHeader describes a frame that has only a flow and either a full chunk or a packet, in this order.
+type payloadHeader struct {
+	flow     uint64
+	isPacket bool
+	// offset is the position of the payload in the field.
+	offset, size int
+}
+
+// parsePayloadHeader reports whether a field of a Batch or Segment is such a frame. The field may be cut off after its header.
+func parsePayloadHeader(field []byte) (h payloadHeader, ok bool) {
 	frameBytes, frame := consumeTagged(field, framesTag)
 	flow, rest := consumeTagged(frame, flowTag)
-	dataBytes, data := consumeTagged(rest, dataTag)
-	if dataBytes != ChunkBytes || frameBytes != uint64(len(frame)-len(data)+ChunkBytes) { //nolint:gosec // data is a suffix of frame
-		return 0, 0
+	if rest == nil { // flow 0 is omitted
+		rest = frame
 	}
-	return flow, len(field) - len(data)
+	size, payload := consumeTagged(rest, dataTag)
+	if size != ChunkBytes {
+		size, payload = consumeTagged(rest, packetTag)
+		h.isPacket = true
+	}
+	if size == 0 || size > MaxPacketBytes || frameBytes != uint64(len(frame)-len(payload))+size { //nolint:gosec // payload is a suffix of frame
+		return h, false
+	}
+	h.flow, h.offset, h.size = flow, len(field)-len(payload), int(size)
+	return h, true
 }
 
 // consumeTagged returns the varint that follows a tag, and the remaining bytes. Both are empty if wire begins with anything else.

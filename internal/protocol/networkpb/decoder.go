@@ -13,7 +13,7 @@ import (
 )
 
 // MaxElements limits the fields and list elements of a Batch or Segment, including nested ones. An element can have two bytes on the wire
-// and a hundred in memory. Every release sends at most 512 frames in a message, each of which has at most eight elements.
+// and a hundred in memory. Every release sends at most 512 frames in a message, each of which has at most twelve elements.
 const MaxElements = 8192
 
 var errTooManyElements = fmt.Errorf("the message has more than %d elements: %w", MaxElements, errdefs.ErrInvalidArgument)
@@ -33,8 +33,22 @@ func (d *decoder) merge(wire []byte) error {
 	return proto.UnmarshalOptions{Merge: true}.Unmarshal(wire, d.message)
 }
 
-func (d *decoder) addChunk(flow uint64, chunk []byte) {
-	*d.frames = append(*d.frames, &Frame{Flow: flow, Kind: &Frame_Data{Data: chunk}})
+// addPayload adds a frame, and returns its payload, which the caller must fill.
+func (d *decoder) addPayload(h payloadHeader) (payload []byte, _ error) {
+	d.elements++
+	if d.elements > MaxElements {
+		return nil, errTooManyElements
+	}
+	frame := &Frame{Flow: h.flow}
+	if h.isPacket {
+		payload = NewPacket(h.size)
+		frame.Kind = &Frame_Packet{Packet: payload}
+	} else {
+		payload = NewChunk()
+		frame.Kind = &Frame_Data{Data: payload}
+	}
+	*d.frames = append(*d.frames, frame)
+	return payload, nil
 }
 
 // count adds the elements of an encoded message. The message types of a tunnel are not recursive.

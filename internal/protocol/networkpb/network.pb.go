@@ -165,6 +165,8 @@ const (
 	Reason_REASON_NETWORK_POLICY Reason = 11
 	// The host does not accept inbound flows.
 	Reason_REASON_HOST_POLICY Reason = 12
+	// The last hop has accepted the flow's offer.
+	Reason_REASON_PACKETS Reason = 13
 )
 
 // Enum value maps for Reason.
@@ -183,6 +185,7 @@ var (
 		10: "REASON_LINK_DOWN",
 		11: "REASON_NETWORK_POLICY",
 		12: "REASON_HOST_POLICY",
+		13: "REASON_PACKETS",
 	}
 	Reason_value = map[string]int32{
 		"REASON_UNSPECIFIED":         0,
@@ -198,6 +201,7 @@ var (
 		"REASON_LINK_DOWN":           10,
 		"REASON_NETWORK_POLICY":      11,
 		"REASON_HOST_POLICY":         12,
+		"REASON_PACKETS":             13,
 	}
 )
 
@@ -395,7 +399,9 @@ type InspectResponse struct {
 	// Unused, and kept so that its number is not reused.
 	Ipv6HostRoutes bool `protobuf:"varint,17,opt,name=ipv6_host_routes,json=ipv6HostRoutes,proto3" json:"ipv6_host_routes,omitempty"`
 	// Whether a meta plugin, such as Multus, calls the built-in pod network.
-	MetaPlugin    *bool `protobuf:"varint,18,opt,name=meta_plugin,json=metaPlugin,proto3,oneof" json:"meta_plugin,omitempty"`
+	MetaPlugin *bool `protobuf:"varint,18,opt,name=meta_plugin,json=metaPlugin,proto3,oneof" json:"meta_plugin,omitempty"`
+	// Why the host relays all connections as flows, with the remedy. Empty if it forwards packets, and from a host of release 0.11.
+	PacketProblem string `protobuf:"bytes,19,opt,name=packet_problem,json=packetProblem,proto3" json:"packet_problem,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -554,6 +560,13 @@ func (x *InspectResponse) GetMetaPlugin() bool {
 		return *x.MetaPlugin
 	}
 	return false
+}
+
+func (x *InspectResponse) GetPacketProblem() string {
+	if x != nil {
+		return x.PacketProblem
+	}
+	return ""
 }
 
 // ForwardChain is a firewall chain on the forward hook.
@@ -1699,7 +1712,9 @@ type PeerHello struct {
 	// The name of the calling node, or empty for a gateway.
 	Node string `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
 	// A gateway's service account token, whose audience names the key of its TLS client certificate.
-	Token         string `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"`
+	Token string `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"`
+	// Why a gateway relays all connections as flows, with the remedy. Empty if it forwards packets.
+	PacketProblem string `protobuf:"bytes,3,opt,name=packet_problem,json=packetProblem,proto3" json:"packet_problem,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1744,6 +1759,13 @@ func (x *PeerHello) GetNode() string {
 func (x *PeerHello) GetToken() string {
 	if x != nil {
 		return x.Token
+	}
+	return ""
+}
+
+func (x *PeerHello) GetPacketProblem() string {
+	if x != nil {
+		return x.PacketProblem
 	}
 	return ""
 }
@@ -2063,6 +2085,7 @@ type Frame struct {
 	//	*Frame_Pong
 	//	*Frame_Report
 	//	*Frame_SourceGone
+	//	*Frame_Packet
 	Kind          isFrame_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2211,6 +2234,15 @@ func (x *Frame) GetSourceGone() bool {
 	return false
 }
 
+func (x *Frame) GetPacket() []byte {
+	if x != nil {
+		if x, ok := x.Kind.(*Frame_Packet); ok {
+			return x.Packet
+		}
+	}
+	return nil
+}
+
 type isFrame_Kind interface {
 	isFrame_Kind()
 }
@@ -2271,6 +2303,11 @@ type Frame_SourceGone struct {
 	SourceGone bool `protobuf:"varint,12,opt,name=source_gone,json=sourceGone,proto3,oneof"`
 }
 
+type Frame_Packet struct {
+	// A message of package packets, which belongs to no flow. The messages with the same value in flow, other than zero, arrive in order.
+	Packet []byte `protobuf:"bytes,13,opt,name=packet,proto3,oneof"`
+}
+
 func (*Frame_Open) isFrame_Kind() {}
 
 func (*Frame_Opened) isFrame_Kind() {}
@@ -2293,6 +2330,8 @@ func (*Frame_Report) isFrame_Kind() {}
 
 func (*Frame_SourceGone) isFrame_Kind() {}
 
+func (*Frame_Packet) isFrame_Kind() {}
+
 // Open describes a flow as the pod addressed it.
 type Open struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2301,7 +2340,9 @@ type Open struct {
 	// The pod's address and port.
 	Source string `protobuf:"bytes,2,opt,name=source,proto3" json:"source,omitempty"`
 	// The destination address and port.
-	Destination   string `protobuf:"bytes,3,opt,name=destination,proto3" json:"destination,omitempty"`
+	Destination string `protobuf:"bytes,3,opt,name=destination,proto3" json:"destination,omitempty"`
+	// If set, the connection may continue as packets. A peer of release 0.11 ignores it.
+	Offer         *Offer `protobuf:"bytes,4,opt,name=offer,proto3" json:"offer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2357,6 +2398,86 @@ func (x *Open) GetDestination() string {
 	return ""
 }
 
+func (x *Open) GetOffer() *Offer {
+	if x != nil {
+		return x.Offer
+	}
+	return nil
+}
+
+// Offer proposes to carry a connection as packets instead of as a flow.
+type Offer struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The TCP header of the client's SYN, with its options. It is empty for UDP, and with resumed.
+	Syn []byte `protobuf:"bytes,1,opt,name=syn,proto3" json:"syn,omitempty"`
+	// Whether the sender accepts replies from an endpoint other than the destination.
+	Translates bool `protobuf:"varint,2,opt,name=translates,proto3" json:"translates,omitempty"`
+	// The address and port of the endpoint of a connection that exists already. No hop dials for such a flow.
+	Resumed string `protobuf:"bytes,3,opt,name=resumed,proto3" json:"resumed,omitempty"`
+	// The DSCP and ECN bits of the client's first packet. They also apply to the datagrams of the flow.
+	TrafficClass  uint32 `protobuf:"varint,4,opt,name=traffic_class,json=trafficClass,proto3" json:"traffic_class,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Offer) Reset() {
+	*x = Offer{}
+	mi := &file_network_proto_msgTypes[25]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Offer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Offer) ProtoMessage() {}
+
+func (x *Offer) ProtoReflect() protoreflect.Message {
+	mi := &file_network_proto_msgTypes[25]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Offer.ProtoReflect.Descriptor instead.
+func (*Offer) Descriptor() ([]byte, []int) {
+	return file_network_proto_rawDescGZIP(), []int{25}
+}
+
+func (x *Offer) GetSyn() []byte {
+	if x != nil {
+		return x.Syn
+	}
+	return nil
+}
+
+func (x *Offer) GetTranslates() bool {
+	if x != nil {
+		return x.Translates
+	}
+	return false
+}
+
+func (x *Offer) GetResumed() string {
+	if x != nil {
+		return x.Resumed
+	}
+	return ""
+}
+
+func (x *Offer) GetTrafficClass() uint32 {
+	if x != nil {
+		return x.TrafficClass
+	}
+	return 0
+}
+
 // Report holds the host's counter increments since the previous report.
 type Report struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2374,7 +2495,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_network_proto_msgTypes[25]
+	mi := &file_network_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2386,7 +2507,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[25]
+	mi := &file_network_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2399,7 +2520,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{25}
+	return file_network_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Report) GetDnsQueries() map[string]uint64 {
@@ -2442,7 +2563,7 @@ const file_network_proto_rawDesc = "" +
 	"\bpod_uids\x18\x02 \x03(\v24.tombolo.network.v1.InspectPodsResponse.PodUidsEntryR\apodUids\x1a:\n" +
 	"\fPodUidsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xe7\x05\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x8e\x06\n" +
 	"\x0fInspectResponse\x12?\n" +
 	"\vpod_network\x18\x01 \x01(\x0e2\x1e.tombolo.network.v1.PodNetworkR\n" +
 	"podNetwork\x12\x1b\n" +
@@ -2464,7 +2585,8 @@ const file_network_proto_rawDesc = "" +
 	"\x0ftunnel_instance\x18\x10 \x01(\x06R\x0etunnelInstance\x12(\n" +
 	"\x10ipv6_host_routes\x18\x11 \x01(\bR\x0eipv6HostRoutes\x12$\n" +
 	"\vmeta_plugin\x18\x12 \x01(\bH\x00R\n" +
-	"metaPlugin\x88\x01\x01B\x0e\n" +
+	"metaPlugin\x88\x01\x01\x12%\n" +
+	"\x0epacket_problem\x18\x13 \x01(\tR\rpacketProblemB\x0e\n" +
 	"\f_meta_plugin\"<\n" +
 	"\fForwardChain\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
@@ -2559,10 +2681,11 @@ const file_network_proto_rawDesc = "" +
 	"\x10stores_pod_cidrs\x18\x06 \x01(\bR\x0estoresPodCidrs\";\n" +
 	"\aWarning\x12\x16\n" +
 	"\x06reason\x18\x01 \x01(\tR\x06reason\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\"5\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\"\\\n" +
 	"\tPeerHello\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
-	"\x05token\x18\x02 \x01(\tR\x05token\"=\n" +
+	"\x05token\x18\x02 \x01(\tR\x05token\x12%\n" +
+	"\x0epacket_problem\x18\x03 \x01(\tR\rpacketProblem\"=\n" +
 	"\vPeerWelcome\x12\x18\n" +
 	"\arefusal\x18\x01 \x01(\tR\arefusal\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\tR\x05token\":\n" +
@@ -2582,7 +2705,7 @@ const file_network_proto_rawDesc = "" +
 	"\x02id\x18\x02 \x01(\fR\x02id\x12\x16\n" +
 	"\x06resume\x18\x03 \x01(\bR\x06resume\x12'\n" +
 	"\x0ftimeout_seconds\x18\x04 \x01(\rR\x0etimeoutSeconds\x12\x10\n" +
-	"\x03key\x18\x05 \x01(\fR\x03key\"\x86\x03\n" +
+	"\x03key\x18\x05 \x01(\fR\x03key\"\xa0\x03\n" +
 	"\x05Frame\x12\x12\n" +
 	"\x04flow\x18\x01 \x01(\x04R\x04flow\x12.\n" +
 	"\x04open\x18\x02 \x01(\v2\x18.tombolo.network.v1.OpenH\x00R\x04open\x12\x18\n" +
@@ -2597,12 +2720,21 @@ const file_network_proto_rawDesc = "" +
 	" \x01(\bH\x00R\x04pong\x124\n" +
 	"\x06report\x18\v \x01(\v2\x1a.tombolo.network.v1.ReportH\x00R\x06report\x12!\n" +
 	"\vsource_gone\x18\f \x01(\bH\x00R\n" +
-	"sourceGoneB\x06\n" +
-	"\x04kind\"z\n" +
+	"sourceGone\x12\x18\n" +
+	"\x06packet\x18\r \x01(\fH\x00R\x06packetB\x06\n" +
+	"\x04kind\"\xab\x01\n" +
 	"\x04Open\x128\n" +
 	"\bprotocol\x18\x01 \x01(\x0e2\x1c.tombolo.network.v1.ProtocolR\bprotocol\x12\x16\n" +
 	"\x06source\x18\x02 \x01(\tR\x06source\x12 \n" +
-	"\vdestination\x18\x03 \x01(\tR\vdestination\"\x90\x03\n" +
+	"\vdestination\x18\x03 \x01(\tR\vdestination\x12/\n" +
+	"\x05offer\x18\x04 \x01(\v2\x19.tombolo.network.v1.OfferR\x05offer\"x\n" +
+	"\x05Offer\x12\x10\n" +
+	"\x03syn\x18\x01 \x01(\fR\x03syn\x12\x1e\n" +
+	"\n" +
+	"translates\x18\x02 \x01(\bR\n" +
+	"translates\x12\x18\n" +
+	"\aresumed\x18\x03 \x01(\tR\aresumed\x12#\n" +
+	"\rtraffic_class\x18\x04 \x01(\rR\ftrafficClass\"\x90\x03\n" +
 	"\x06Report\x12K\n" +
 	"\vdns_queries\x18\x01 \x03(\v2*.tombolo.network.v1.Report.DnsQueriesEntryR\n" +
 	"dnsQueries\x12\x1d\n" +
@@ -2625,7 +2757,7 @@ const file_network_proto_rawDesc = "" +
 	"\x14PROTOCOL_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rPROTOCOL_ICMP\x10\x01\x12\x10\n" +
 	"\fPROTOCOL_TCP\x10\x06\x12\x10\n" +
-	"\fPROTOCOL_UDP\x10\x11*\xbf\x02\n" +
+	"\fPROTOCOL_UDP\x10\x11*\xd3\x02\n" +
 	"\x06Reason\x12\x16\n" +
 	"\x12REASON_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fREASON_RESET\x10\x01\x12\x12\n" +
@@ -2640,7 +2772,8 @@ const file_network_proto_rawDesc = "" +
 	"\x10REASON_LINK_DOWN\x10\n" +
 	"\x12\x19\n" +
 	"\x15REASON_NETWORK_POLICY\x10\v\x12\x16\n" +
-	"\x12REASON_HOST_POLICY\x10\f2\x9f\x05\n" +
+	"\x12REASON_HOST_POLICY\x10\f\x12\x12\n" +
+	"\x0eREASON_PACKETS\x10\r2\x9f\x05\n" +
 	"\x0eNetworkService\x12R\n" +
 	"\aInspect\x12\".tombolo.network.v1.InspectRequest\x1a#.tombolo.network.v1.InspectResponse\x12^\n" +
 	"\vInspectPods\x12&.tombolo.network.v1.InspectPodsRequest\x1a'.tombolo.network.v1.InspectPodsResponse\x12X\n" +
@@ -2664,7 +2797,7 @@ func file_network_proto_rawDescGZIP() []byte {
 }
 
 var file_network_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_network_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
+var file_network_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
 var file_network_proto_goTypes = []any{
 	(PodNetwork)(0),             // 0: tombolo.network.v1.PodNetwork
 	(Protocol)(0),               // 1: tombolo.network.v1.Protocol
@@ -2694,13 +2827,14 @@ var file_network_proto_goTypes = []any{
 	(*Greeting)(nil),            // 25: tombolo.network.v1.Greeting
 	(*Frame)(nil),               // 26: tombolo.network.v1.Frame
 	(*Open)(nil),                // 27: tombolo.network.v1.Open
-	(*Report)(nil),              // 28: tombolo.network.v1.Report
-	nil,                         // 29: tombolo.network.v1.InspectPodsResponse.PodUidsEntry
-	nil,                         // 30: tombolo.network.v1.Report.DnsQueriesEntry
-	nil,                         // 31: tombolo.network.v1.Report.DroppedDatagramsEntry
+	(*Offer)(nil),               // 28: tombolo.network.v1.Offer
+	(*Report)(nil),              // 29: tombolo.network.v1.Report
+	nil,                         // 30: tombolo.network.v1.InspectPodsResponse.PodUidsEntry
+	nil,                         // 31: tombolo.network.v1.Report.DnsQueriesEntry
+	nil,                         // 32: tombolo.network.v1.Report.DroppedDatagramsEntry
 }
 var file_network_proto_depIdxs = []int32{
-	29, // 0: tombolo.network.v1.InspectPodsResponse.pod_uids:type_name -> tombolo.network.v1.InspectPodsResponse.PodUidsEntry
+	30, // 0: tombolo.network.v1.InspectPodsResponse.pod_uids:type_name -> tombolo.network.v1.InspectPodsResponse.PodUidsEntry
 	0,  // 1: tombolo.network.v1.InspectResponse.pod_network:type_name -> tombolo.network.v1.PodNetwork
 	7,  // 2: tombolo.network.v1.InspectResponse.dropping_chains:type_name -> tombolo.network.v1.ForwardChain
 	13, // 3: tombolo.network.v1.ConfigureRequest.cluster:type_name -> tombolo.network.v1.Cluster
@@ -2726,32 +2860,33 @@ var file_network_proto_depIdxs = []int32{
 	1,  // 23: tombolo.network.v1.Greeting.protocol:type_name -> tombolo.network.v1.Protocol
 	27, // 24: tombolo.network.v1.Frame.open:type_name -> tombolo.network.v1.Open
 	2,  // 25: tombolo.network.v1.Frame.abort:type_name -> tombolo.network.v1.Reason
-	28, // 26: tombolo.network.v1.Frame.report:type_name -> tombolo.network.v1.Report
+	29, // 26: tombolo.network.v1.Frame.report:type_name -> tombolo.network.v1.Report
 	1,  // 27: tombolo.network.v1.Open.protocol:type_name -> tombolo.network.v1.Protocol
-	30, // 28: tombolo.network.v1.Report.dns_queries:type_name -> tombolo.network.v1.Report.DnsQueriesEntry
-	20, // 29: tombolo.network.v1.Report.warnings:type_name -> tombolo.network.v1.Warning
-	31, // 30: tombolo.network.v1.Report.dropped_datagrams:type_name -> tombolo.network.v1.Report.DroppedDatagramsEntry
-	3,  // 31: tombolo.network.v1.NetworkService.Inspect:input_type -> tombolo.network.v1.InspectRequest
-	4,  // 32: tombolo.network.v1.NetworkService.InspectPods:input_type -> tombolo.network.v1.InspectPodsRequest
-	8,  // 33: tombolo.network.v1.NetworkService.Configure:input_type -> tombolo.network.v1.ConfigureRequest
-	9,  // 34: tombolo.network.v1.NetworkService.Update:input_type -> tombolo.network.v1.UpdateRequest
-	23, // 35: tombolo.network.v1.NetworkService.StreamTunnel:input_type -> tombolo.network.v1.Batch
-	23, // 36: tombolo.network.v1.NetworkService.DatagramTunnel:input_type -> tombolo.network.v1.Batch
-	24, // 37: tombolo.network.v1.NetworkService.ResumableTunnel:input_type -> tombolo.network.v1.Segment
-	23, // 38: tombolo.network.v1.NetworkService.SelfTest:input_type -> tombolo.network.v1.Batch
-	6,  // 39: tombolo.network.v1.NetworkService.Inspect:output_type -> tombolo.network.v1.InspectResponse
-	5,  // 40: tombolo.network.v1.NetworkService.InspectPods:output_type -> tombolo.network.v1.InspectPodsResponse
-	19, // 41: tombolo.network.v1.NetworkService.Configure:output_type -> tombolo.network.v1.ConfigureResponse
-	19, // 42: tombolo.network.v1.NetworkService.Update:output_type -> tombolo.network.v1.ConfigureResponse
-	23, // 43: tombolo.network.v1.NetworkService.StreamTunnel:output_type -> tombolo.network.v1.Batch
-	23, // 44: tombolo.network.v1.NetworkService.DatagramTunnel:output_type -> tombolo.network.v1.Batch
-	24, // 45: tombolo.network.v1.NetworkService.ResumableTunnel:output_type -> tombolo.network.v1.Segment
-	23, // 46: tombolo.network.v1.NetworkService.SelfTest:output_type -> tombolo.network.v1.Batch
-	39, // [39:47] is the sub-list for method output_type
-	31, // [31:39] is the sub-list for method input_type
-	31, // [31:31] is the sub-list for extension type_name
-	31, // [31:31] is the sub-list for extension extendee
-	0,  // [0:31] is the sub-list for field type_name
+	28, // 28: tombolo.network.v1.Open.offer:type_name -> tombolo.network.v1.Offer
+	31, // 29: tombolo.network.v1.Report.dns_queries:type_name -> tombolo.network.v1.Report.DnsQueriesEntry
+	20, // 30: tombolo.network.v1.Report.warnings:type_name -> tombolo.network.v1.Warning
+	32, // 31: tombolo.network.v1.Report.dropped_datagrams:type_name -> tombolo.network.v1.Report.DroppedDatagramsEntry
+	3,  // 32: tombolo.network.v1.NetworkService.Inspect:input_type -> tombolo.network.v1.InspectRequest
+	4,  // 33: tombolo.network.v1.NetworkService.InspectPods:input_type -> tombolo.network.v1.InspectPodsRequest
+	8,  // 34: tombolo.network.v1.NetworkService.Configure:input_type -> tombolo.network.v1.ConfigureRequest
+	9,  // 35: tombolo.network.v1.NetworkService.Update:input_type -> tombolo.network.v1.UpdateRequest
+	23, // 36: tombolo.network.v1.NetworkService.StreamTunnel:input_type -> tombolo.network.v1.Batch
+	23, // 37: tombolo.network.v1.NetworkService.DatagramTunnel:input_type -> tombolo.network.v1.Batch
+	24, // 38: tombolo.network.v1.NetworkService.ResumableTunnel:input_type -> tombolo.network.v1.Segment
+	23, // 39: tombolo.network.v1.NetworkService.SelfTest:input_type -> tombolo.network.v1.Batch
+	6,  // 40: tombolo.network.v1.NetworkService.Inspect:output_type -> tombolo.network.v1.InspectResponse
+	5,  // 41: tombolo.network.v1.NetworkService.InspectPods:output_type -> tombolo.network.v1.InspectPodsResponse
+	19, // 42: tombolo.network.v1.NetworkService.Configure:output_type -> tombolo.network.v1.ConfigureResponse
+	19, // 43: tombolo.network.v1.NetworkService.Update:output_type -> tombolo.network.v1.ConfigureResponse
+	23, // 44: tombolo.network.v1.NetworkService.StreamTunnel:output_type -> tombolo.network.v1.Batch
+	23, // 45: tombolo.network.v1.NetworkService.DatagramTunnel:output_type -> tombolo.network.v1.Batch
+	24, // 46: tombolo.network.v1.NetworkService.ResumableTunnel:output_type -> tombolo.network.v1.Segment
+	23, // 47: tombolo.network.v1.NetworkService.SelfTest:output_type -> tombolo.network.v1.Batch
+	40, // [40:48] is the sub-list for method output_type
+	32, // [32:40] is the sub-list for method input_type
+	32, // [32:32] is the sub-list for extension type_name
+	32, // [32:32] is the sub-list for extension extendee
+	0,  // [0:32] is the sub-list for field type_name
 }
 
 func init() { file_network_proto_init() }
@@ -2772,6 +2907,7 @@ func file_network_proto_init() {
 		(*Frame_Pong)(nil),
 		(*Frame_Report)(nil),
 		(*Frame_SourceGone)(nil),
+		(*Frame_Packet)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -2779,7 +2915,7 @@ func file_network_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_network_proto_rawDesc), len(file_network_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   29,
+			NumMessages:   30,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -29,7 +29,7 @@ func RecycleWireBuffer(buffer *[]byte) { wireBuffers.Put(buffer) }
 // NewReader returns a reader for DecodeFrom.
 func NewReader(conn io.Reader) *bufio.Reader { return bufio.NewReaderSize(conn, readerBytes) }
 
-// DecodeFrom is like Decode for the next size bytes of r. It reads full payloads directly into chunks, which saves a copy.
+// DecodeFrom is like Decode for the next size bytes of r. It reads large payloads directly into their buffers, which saves a copy.
 func (b *Batch) DecodeFrom(r *bufio.Reader, size int) error {
 	return readFrames(r, size, &decoder{message: b, frames: &b.Frames})
 }
@@ -51,11 +51,8 @@ func readFrames(r *bufio.Reader, size int, d *decoder) error {
 			break // the rest has other fields, or is malformed
 		}
 		fieldBytes := lengthEnd + int(frameBytes) //nolint:gosec // at most size
-		if flow, offset := chunkHeader(head); offset > 0 {
-			_, _ = r.Discard(offset) // these bytes are in the buffer
-			chunk := NewChunk()
-			d.addChunk(flow, chunk)
-			_, err = io.ReadFull(r, chunk)
+		if header, ok := parsePayloadHeader(head); ok {
+			err = readPayload(r, header, d)
 		} else {
 			err = mergeFrom(r, fieldBytes, d)
 		}
@@ -67,6 +64,16 @@ func readFrames(r *bufio.Reader, size int, d *decoder) error {
 	return mergeFrom(r, size, d)
 }
 
+func readPayload(r *bufio.Reader, header payloadHeader, d *decoder) error {
+	payload, err := d.addPayload(header)
+	if err != nil {
+		return err
+	}
+	_, _ = r.Discard(header.offset) // these bytes are in the buffer
+	_, err = io.ReadFull(r, payload)
+	return err
+}
+
 // mergeFrom adds the fields in the next size bytes of r to a message.
 func mergeFrom(r io.Reader, size int, d *decoder) error {
 	buffer := NewWireBuffer()
@@ -75,5 +82,5 @@ func mergeFrom(r io.Reader, size int, d *decoder) error {
 	if _, err := io.ReadFull(r, *buffer); err != nil {
 		return err
 	}
-	return d.merge(*buffer)
+	return decodeFrames(*buffer, d)
 }

@@ -19,6 +19,7 @@ const (
 	// TCP's backpressure is not enough, because a proxy's sockets would buffer megabytes.
 	openingCarrierWindow = 128 << 10
 	minCarrierWindow     = 40 << 10 // the smallest send window holds three frames: two in flight and one waiting
+	minPacketWindow      = 12 << 10 // the same for runs of packets
 	// A receiver sends an acknowledgment after ackBytes of data or after ackDelay, unless it can piggyback one on outgoing data earlier.
 	ackBytes = 256 << 10
 	ackDelay = 10 * time.Millisecond
@@ -174,11 +175,12 @@ func (c *carrier) acknowledge(count uint64, r *replay, p *path, now time.Time) e
 		c.bytes -= newest.bytes
 		c.delivered += newest.bytes
 		p.delivered += newest.bytes
+		p.segments++
 		r.acknowledge(newest.frames)
 	}
 	took := now.Sub(newest.sentAt)
 	p.sample(took, now)
-	c.window = nextWindow(c.window, c.delivered-newest.delivered, took, p.deliveryTime())
+	c.window = max(nextWindow(c.window, c.delivered-newest.delivered, took, p.deliveryTime()), p.minWindow())
 	if c.roundTrip == 0 {
 		c.roundTrip = p.roundTrip()
 	}
@@ -194,7 +196,7 @@ func nextWindow(window, bytes int, took, target time.Duration) int {
 	if took <= target {
 		return max(window, fits)
 	}
-	return max(minCarrierWindow, fits)
+	return fits
 }
 
 // count records an incoming segment that needs an acknowledgment. It triggers that acknowledgment immediately once limit bytes are
@@ -203,7 +205,7 @@ func (c *carrier) count(segment *networkpb.Segment, limit int) {
 	c.received++
 	c.ackPending = true
 	for _, frame := range segment.GetFrames() {
-		c.ackPendingBytes += cost(frame.GetData())
+		c.ackPendingBytes += frame.PayloadBytes() + frameOverhead
 	}
 	if c.ackPendingBytes >= limit {
 		c.ackDue = true

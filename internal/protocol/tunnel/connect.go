@@ -18,12 +18,17 @@ import (
 
 const dialTimeout = 10 * time.Second
 
+var errResumed = errors.New("a connection that exists as packets cannot become a flow")
+
 // Connect dials an address for a flow that the peer opened, reports the result, and relays the flow until it ends.
 func (f *Flow) Connect(dialer net.Dialer, to netip.AddrPort) {
 	f.relay(f.dial(dialer, to))
 }
 
 func (f *Flow) dial(dialer net.Dialer, to netip.AddrPort) (net.Conn, error) {
+	if f.offer.Resumes() {
+		return nil, errResumed
+	}
 	dialer.Timeout, dialer.KeepAlive = dialTimeout, time.Minute
 	// An abort does not cancel a UDP dial, so that the datagrams received before the abort are still delivered.
 	ctx := context.WithoutCancel(f.ctx)
@@ -70,8 +75,8 @@ func (f *Flow) Forward(open func(Target) (*Flow, error), to Target) {
 		return
 	}
 	defer next.Close()
-	// Only TCP waits for the next hop to confirm the flow. Waiting would delay a datagram by a round trip.
-	if f.isStream() {
+	// A new UDP flow does not wait for the next hop's confirmation, which would delay a datagram by a round trip.
+	if f.isStream() || f.offer.Resumes() {
 		stop := context.AfterFunc(f.ctx, next.Close)
 		err := next.AwaitConfirmation()
 		stop()

@@ -23,6 +23,16 @@
 // time, and its last owner, the link's codec or the socket's writer, recycles it. Shorter payloads are allocated at their size, so the
 // limits count the real memory. The relay and the link's socket use package rawio, whose nonblocking system calls bypass the Go scheduler.
 //
+// # Packets
+//
+// A Session also carries the messages of package packets, without credit. Each connection has a queue while it has unsent packets, and the
+// scheduler gives it the same turns as a flow, in bytes. The queues of one process share packetMemory. A packet is dropped if its
+// connection, pod and Session use too much of that, or if the connection's queue stays long.
+//
+// A Resumable numbers packets like other frames, so they use all lanes, arrive in order, and outlast a carrier. Only bare
+// acknowledgments of TCP keep no order. Binding a connection to one
+// lane would need no replay buffer, but would give a pod with many connections most of a lossy path.
+//
 // # The end of a flow
 //
 // A relay acknowledges data before the remote application has it, so it must deliver that data whatever becomes of the sender. A FIN and

@@ -30,6 +30,8 @@ const (
 type Target struct {
 	Protocol            networkpb.Protocol
 	Source, Destination netip.AddrPort
+	// Packets is optional in the argument of Open. It is nil in a Flow's Target, which is therefore a key of the connection.
+	Packets *PacketOffer
 }
 
 // IsDNS reports whether the flow goes to the port of DNS.
@@ -44,6 +46,7 @@ func (e AbortError) Error() string { return "flow aborted: " + reasonLabel(netwo
 type Flow struct {
 	Target
 	session *Session
+	offer   *PacketOffer
 	pod     *pod
 	usage   *usage // resource usage of the flow's source address, across all Sessions of the Account
 	id      uint64

@@ -95,7 +95,7 @@ func (d *laneDialer) finished(ok, failover bool, now time.Time) {
 
 // dialLanes starts dialing the additional connections that the tunnel needs for bulk data or for failover.
 func (r *Resumable) dialLanes(now time.Time) {
-	inUse := len(r.flows) > 0 || now.Sub(r.activeAt) < activeFor
+	inUse := len(r.flows) > 0 || r.HasConnections() || now.Sub(r.activeAt) < activeFor
 	overdue := now.Sub(r.lastData()) >= idleFailoverAfter
 	failover := (inUse || overdue) && !slices.ContainsFunc(r.carriers(), (*carrier).responsive)
 	// A stalled connection counts as open until it is closed. Replacing it earlier would add ever more connections to a congested path.

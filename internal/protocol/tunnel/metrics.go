@@ -67,6 +67,7 @@ type Metrics struct {
 	total, resets, dials, queries, bytes *prometheus.CounterVec
 	drops                                *prometheus.CounterVec
 	sent, received, resumptions          prometheus.Counter
+	packetDrops                          prometheus.Counter
 	lanes                                prometheus.Gauge
 
 	mu     sync.Mutex
@@ -93,6 +94,9 @@ func NewMetrics(registerer prometheus.Registerer) *Metrics {
 			Name: "tombolo_network_tunnel_resumptions_total",
 			Help: "Number of times that the TCP or the UDP tunnel continued with its flows after the link's main connection was replaced.",
 		}),
+		packetDrops: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "tombolo_network_dropped_packets_total", Help: "Number of pod packets that this process dropped because a tunnel was congested.",
+		}),
 		lanes: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "tombolo_network_lanes", Help: "Number of TCP connections that carry pod traffic in addition to the link's main connection.",
 		}),
@@ -108,11 +112,11 @@ func NewMetrics(registerer prometheus.Registerer) *Metrics {
 	return m
 }
 
-// DropsOnly returns Metrics that add only dropped datagrams to m. It is for a tunnel that forwards flows that m already counts, so that
+// DropsOnly returns Metrics that add only dropped datagrams and packets to m. It is for a tunnel that forwards flows that m already counts, so that
 // they are not counted twice.
 func (m *Metrics) DropsOnly() *Metrics {
 	hop := NewMetrics(nil)
-	hop.drops = m.drops
+	hop.drops, hop.packetDrops = m.drops, m.packetDrops
 	return hop
 }
 
@@ -127,10 +131,16 @@ func (m *Metrics) Dropped(reason DropReason, count int) {
 	}
 }
 
+func (m *Metrics) droppedPackets(count int) {
+	if count > 0 {
+		m.packetDrops.Add(float64(count))
+	}
+}
+
 // Register registers the metrics, unless registerer is nil.
 func (m *Metrics) Register(registerer prometheus.Registerer) {
 	if registerer != nil {
-		registerer.MustRegister(m.flows, m.total, m.resets, m.dials, m.queries, m.resumptions, m.lanes, m.bytes, m.drops)
+		registerer.MustRegister(m.flows, m.total, m.resets, m.dials, m.queries, m.resumptions, m.lanes, m.bytes, m.drops, m.packetDrops)
 	}
 }
 
@@ -195,7 +205,7 @@ func (m *Metrics) closed(protocol networkpb.Protocol) {
 
 func (m *Metrics) aborted(reason networkpb.Reason, established bool) {
 	switch {
-	case reason == networkpb.Reason_REASON_UNSPECIFIED:
+	case reason == networkpb.Reason_REASON_UNSPECIFIED, reason == networkpb.Reason_REASON_PACKETS:
 	case established || reason == networkpb.Reason_REASON_FLOW_LIMIT:
 		m.resets.WithLabelValues(reasonLabel(reason)).Inc()
 	default:

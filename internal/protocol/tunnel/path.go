@@ -14,6 +14,8 @@ const (
 	// fastRate is the throughput, in bytes per second, from which a tunnel on a LAN moves bulk data to one additional connection. That
 	// saves CPU time, because it avoids gRPC and allows large batches, which would delay the node's RPCs on the main connection.
 	fastRate = 16 << 20
+	// busySegmentRate is the number of segments per second from which a LAN also gets a lane, which costs less CPU time than an RPC.
+	busySegmentRate = 300
 	// minBulk is the number of pending bytes of bulk data that justifies an additional connection.
 	minBulk = 32 << 10
 	// laneShare is the bandwidth-delay product that each additional connection requires. More connections on a slow path would only cause
@@ -38,10 +40,15 @@ type path struct {
 	delivered  int
 	measuredAt time.Time
 	rate       float64
+	// segments and segmentRate are the same for the number of segments.
+	segments    int
+	segmentRate float64
 
 	// lanes is the number of additional connections that the sender wants. It is the recent peak of the demand, last reached at lanesAt.
 	lanes, lastDemand int
 	lanesAt           time.Time
+	// hasPackets is set while packets wait to be sent.
+	hasPackets bool
 }
 
 // sample records the time from sending a segment until its acknowledgment.
@@ -72,6 +79,15 @@ func (p *path) deliveryTime() time.Duration {
 	return roundTrip*3/2 + (roundTrip/2+jitterAllowance)/time.Duration(max(p.lanes, 1))
 }
 
+// minWindow returns the least send window of a connection. Packets need no more than twice a lane's part of the path, and the rest would
+// only make them wait behind a slow lane.
+func (p *path) minWindow() int {
+	if !p.hasPackets || p.lanes <= minPacketLanes {
+		return minCarrierWindow
+	}
+	return min(max(int(2*p.rate*p.roundTrip().Seconds())/p.lanes, minPacketWindow), minCarrierWindow)
+}
+
 // lanesFor returns how many connections a flow with size bytes of pending bulk data can use. A flow normally gets one, so the tunnel gets
 // the bandwidth that the flows would get as plain TCP connections. A response of two frames gets two, because its frames are sent
 // separately, and would otherwise wait behind the lost packets of other flows. That does not apply while the tunnel has a backlog of
@@ -88,11 +104,12 @@ func lanesFor(size int, backlog bool) int {
 func (p *path) update(usable, bytes int, now time.Time) {
 	if elapsed := now.Sub(p.measuredAt); elapsed >= busyPeriod/2 {
 		p.rate += (float64(p.delivered)/elapsed.Seconds() - p.rate) / 2
-		p.delivered, p.measuredAt = 0, now
+		p.segmentRate += (float64(p.segments)/elapsed.Seconds() - p.segmentRate) / 2
+		p.delivered, p.segments, p.measuredAt = 0, 0, now
 	}
 	demand := 0
 	switch {
-	case p.isFastLAN():
+	case p.isFastLAN(), p.isLAN() && p.segmentRate >= busySegmentRate:
 		demand = 1
 	case p.fastest >= lanRoundTrip && bytes >= minBulk:
 		demand = min(usable, 1+int(p.rate*p.roundTrip().Seconds())/laneShare, maxLanes)

@@ -44,7 +44,7 @@ func (r *reorder) add(ready []*networkpb.Frame, segment *networkpb.Segment) ([]*
 		case distance >= number:
 			return nil, errors.New("a frame follows one that cannot exist")
 		case number <= r.floor || repeated:
-			networkpb.RecycleChunk(frame.GetData())
+			frame.Recycle()
 		case number-r.floor > maxSpanFrames:
 			return nil, errors.New("a frame is too far ahead")
 		case distance == 0 || number-distance <= r.floor || r.above[number-distance]:

@@ -34,7 +34,7 @@ type sentFrame struct {
 // release recycles the frame's buffer if the peer has acknowledged the frame and no writer is still encoding it.
 func (f *sentFrame) release() {
 	if f.acknowledged && f.writers == 0 {
-		networkpb.RecycleChunk(f.frame.GetData())
+		f.frame.Recycle()
 		f.frame = nil
 	}
 }
@@ -63,7 +63,7 @@ func (r *replay) full() bool {
 // add assigns the next sequence number to a frame, and keeps the frame for retransmission.
 func (r *replay) add(frame *networkpb.Frame) *sentFrame {
 	r.last++
-	f := &sentFrame{frame: frame, flow: frame.GetFlow(), number: r.last, size: cost(frame.GetData())}
+	f := &sentFrame{frame: frame, flow: frame.GetFlow(), number: r.last, size: frame.PayloadBytes() + frameOverhead}
 	if frame.GetOpen() != nil || frame.GetReport() != nil { // only Open and Report frames can have more metadata than frameOverhead
 		f.size += proto.Size(frame)
 	}
@@ -118,10 +118,18 @@ func (r *replay) takeLost() (frames []*sentFrame) {
 	return frames
 }
 
+// bulkSize returns the payload above which a frame is bulk data.
+func bulkSize(frame *networkpb.Frame) int {
+	if frame.GetPacket() != nil {
+		return smallPacket
+	}
+	return smallFrame
+}
+
 // bulk returns the size of the unacknowledged bulk data, and adds each flow's part to sizes, whose key is the flow ID.
 func (r *replay) bulk(sizes map[uint64]int) (bytes int) {
 	for _, f := range r.span {
-		if !f.acknowledged && f.size > smallFrame+frameOverhead {
+		if !f.acknowledged && f.size > bulkSize(f.frame)+frameOverhead {
 			sizes[f.flow] += f.size
 			bytes += f.size
 		}

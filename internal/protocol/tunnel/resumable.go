@@ -67,6 +67,8 @@ type Resumable struct {
 	mainLostAt, receivedAt time.Time
 	// activeAt is when the tunnel last sent or received pod traffic.
 	activeAt time.Time
+	// bulkSince is when the tunnel last had no bulk data to send.
+	bulkSince time.Time
 	// checksIdle is set while no data is in flight, and the connections are therefore checked less often than every busyPeriod.
 	checksIdle bool
 	outgoing   replay
@@ -191,11 +193,11 @@ func (r *Resumable) LastSeen() time.Time {
 	return r.lastData()
 }
 
-// HasFlows reports whether the tunnel has any open flow. It implements lanes.Tunnel.
+// HasFlows reports whether the tunnel has any open flow, or carries a connection's packets. It implements lanes.Tunnel.
 func (r *Resumable) HasFlows() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return len(r.flows) > 0
+	return len(r.flows) > 0 || r.HasConnections()
 }
 
 // Bypassed reports whether the main connection is dead although an additional connection (lane) works. That is the case once the lane has

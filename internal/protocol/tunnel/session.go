@@ -73,7 +73,7 @@ type Session struct {
 	detached bool
 	nextID   uint64
 	flows    map[uint64]*Flow
-	pods     map[netip.Addr]*pod
+	packets  packetState
 	out      scheduler
 	sent     *replay // the retransmission buffer; nil unless the Session belongs to a Resumable
 	// carriesTCP is set once the Session has had a TCP flow other than DNS. While it is unset, data that arrives for a closed flow is
@@ -87,12 +87,6 @@ type Session struct {
 	roundTrip          time.Duration
 }
 
-// pod groups the flows of one source address, so that the scheduler can share bandwidth fairly between pods.
-type pod struct {
-	flows int
-	ready []*Flow // the pod's flows that have frames waiting to be sent
-}
-
 // NewSession returns a Session on stream. Flows make progress only while Run runs.
 func NewSession(stream Stream, o Options) *Session {
 	account := o.Account
@@ -100,11 +94,12 @@ func NewSession(stream Stream, o Options) *Session {
 		account = NewAccount(o.Limits)
 	}
 	s := &Session{
-		stream: stream, opts: o, account: account, mu: &account.mu, nextID: 1, flows: map[uint64]*Flow{}, pods: map[netip.Addr]*pod{},
+		stream: stream, opts: o, account: account, mu: &account.mu, nextID: 1, flows: map[uint64]*Flow{},
 		wake: make(chan struct{}, 1),
 	}
 	s.lifetime, s.endLifetime = context.WithCancel(context.Background())
 	s.out.signal = func() { wakeup.Send(s.wake) }
+	s.out.byAddress, s.out.queues = map[netip.Addr]*pod{}, map[uint64]*packetQueue{}
 	s.out.leftovers.bySource = map[netip.Addr]int{}
 	if o.EvenIDs {
 		s.nextID = 2
@@ -137,6 +132,7 @@ func (s *Session) sweepUntilDone(ctx context.Context) error {
 			defer s.mu.Unlock()
 			s.closed = true
 			s.endLifetime()
+			s.out.releasePackets()
 			for _, f := range s.flows {
 				f.fail(networkpb.Reason_REASON_LINK_DOWN)
 			}
@@ -150,6 +146,9 @@ func (s *Session) Wait() { s.running.Wait() }
 
 // Open starts a flow without waiting for the peer. The caller must close the flow. The error is an AbortError.
 func (s *Session) Open(t Target) (*Flow, error) {
+	if t.Packets != nil {
+		return s.openWithOffer(t)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.open(t)
@@ -183,7 +182,7 @@ func (s *Session) open(t Target) (*Flow, error) {
 		return nil, AbortError(networkpb.Reason_REASON_FLOW_LIMIT)
 	}
 	s.nextID += 2
-	open := &networkpb.Open{Protocol: t.Protocol, Source: t.Source.String(), Destination: t.Destination.String()}
+	open := &networkpb.Open{Protocol: t.Protocol, Source: t.Source.String(), Destination: t.Destination.String(), Offer: t.Packets.encode()}
 	s.out.orderedControl(f, &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Open{Open: open}})
 	f.resize(openingWindow)
 	return f, nil
@@ -244,17 +243,14 @@ func (s *Session) add(id uint64, t Target, local bool) *Flow {
 	if s.out.leftovers.blocks(t.Source.Addr(), s.account.limits.Budget) || !s.account.admit(f) {
 		return nil
 	}
-	f.pod = s.pods[t.Source.Addr()]
-	if f.pod == nil {
-		f.pod = &pod{}
-	}
+	f.offer, f.Packets = t.Packets, nil
+	f.pod = s.out.join(t.Source.Addr())
 	f.changed.L = s.mu
 	f.ctx, f.cancel = context.WithCancel(context.Background())
 	f.lifetime, f.endLifetime = context.WithCancel(context.Background())
-	f.pod.flows++
 	s.carriesTCP = s.carriesTCP || f.isStream() && !t.IsDNS()
 	s.idleSweeps = 0
-	s.flows[id], s.pods[t.Source.Addr()] = f, f.pod
+	s.flows[id] = f
 	s.opts.Metrics.opened(t.Protocol)
 	return f
 }
@@ -263,10 +259,7 @@ func (s *Session) add(id uint64, t Target, local bool) *Flow {
 func (s *Session) remove(f *Flow) {
 	s.account.release(f)
 	delete(s.flows, f.id)
-	f.pod.flows--
-	if f.pod.flows == 0 {
-		delete(s.pods, f.Source.Addr())
-	}
+	s.out.leave(f.pod)
 	s.opts.Metrics.closed(f.Protocol)
 }
 
@@ -296,7 +289,7 @@ func (s *Session) dispatch(batch *networkpb.Batch) error {
 	return s.handleFrames(batch.GetFrames(), s.opts.Clock.Now())
 }
 
-// handleFrames applies frames from the peer. An error is a protocol violation.
+// handleFrames applies frames from the peer. An error is a protocol violation. It releases the mutex while it delivers packets.
 func (s *Session) handleFrames(frames []*networkpb.Frame, now time.Time) error {
 	s.lastSeen = now
 	for _, frame := range frames {
@@ -311,6 +304,8 @@ func (s *Session) handleFrames(frames []*networkpb.Frame, now time.Time) error {
 			s.awaitingPong, s.roundTrip = false, s.lastSeen.Sub(s.pingSent)
 		case *networkpb.Frame_Report:
 			s.opts.Metrics.addReport(kind.Report)
+		case *networkpb.Frame_Packet:
+			s.bufferPacket(kind.Packet)
 		case *networkpb.Frame_Open:
 			err = s.accept(frame.GetFlow(), kind.Open)
 		default:
@@ -324,6 +319,7 @@ func (s *Session) handleFrames(frames []*networkpb.Frame, now time.Time) error {
 			return err
 		}
 	}
+	s.deliverPackets()
 	return nil
 }
 
@@ -337,11 +333,15 @@ func (s *Session) accept(id uint64, open *networkpb.Open) error {
 	if sourceErr != nil || destinationErr != nil || s.flows[id] != nil {
 		return fmt.Errorf("flow %d has an invalid address or is already open", id)
 	}
+	offer, err := decodeOffer(open.GetOffer())
+	if err != nil {
+		return fmt.Errorf("flow %d: %w", id, err)
+	}
 	if _, known := protocolLabels[open.GetProtocol()]; !known || s.opts.Accept == nil {
 		s.out.control(abortFrame(id, networkpb.Reason_REASON_UNKNOWN_DESTINATION))
 		return nil
 	}
-	f := s.add(id, Target{Protocol: open.GetProtocol(), Source: source, Destination: destination}, false)
+	f := s.add(id, Target{Protocol: open.GetProtocol(), Source: source, Destination: destination, Packets: offer}, false)
 	if f == nil {
 		s.opts.Metrics.aborted(networkpb.Reason_REASON_FLOW_LIMIT, true)
 		s.out.control(abortFrame(id, networkpb.Reason_REASON_FLOW_LIMIT))

@@ -49,10 +49,21 @@ func (s *SourcePorts) Connect(f *Flow, dialer net.Dialer) {
 	f.relay(conn, err)
 }
 
+// Holds reports whether an open flow has the addresses and ports of a target.
+func (s *SourcePorts) Holds(t Target) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.holds(t)
+}
+
+func (s *SourcePorts) holds(t Target) bool {
+	return s.holders[t] != nil && s.holders[t].ctx.Err() == nil
+}
+
 func (s *SourcePorts) acquire(f *Flow) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if holder := s.holders[f.Target]; holder != nil && holder.ctx.Err() == nil {
+	if s.holds(f.Target) {
 		return false
 	}
 	if s.holders == nil {

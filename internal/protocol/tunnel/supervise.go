@@ -24,6 +24,14 @@ const (
 	// activeFor is how long a tunnel counts as active after its last pod traffic. An active tunnel probes its connections more often.
 	activeFor = 5 * time.Minute
 
+	// A transfer's slow start has ended after slowStartRounds round trips, or will at the main connection's window soon after slowStartBytes.
+	slowStartRounds = 12
+	slowStartBytes  = 1 << 20
+
+	// minPacketLanes is the number of lanes for a single transfer of packets that has a backlog. With one, it would be slower than plain
+	// TCP, because a loss in either direction stops its own TCP for a round trip.
+	minPacketLanes = 2
+
 	// laneIdleTimeout is how long a lane (additional connection) stays open without traffic, so that an idle link has one connection.
 	laneIdleTimeout = 30 * time.Second
 	// laneGrace is how long a lane (additional connection) stays open after it has stalled or the main connection was lost. Lanes must then
@@ -75,6 +83,12 @@ func (r *Resumable) check() time.Duration {
 	r.findStalls(now)
 	r.closeLanes(now)
 	usable, bytes := r.pendingBulk()
+	r.path.hasPackets = len(r.out.queues) > 0
+	if r.keepsSlowStart(usable, bytes, now) {
+		usable = 0
+	} else if usable == 1 && r.path.hasPackets {
+		usable = minPacketLanes
+	}
 	r.path.update(usable, bytes, now)
 	r.dialer.forgetPeerDemand(now)
 	r.wakeWriters()
@@ -154,12 +168,26 @@ func (r *Resumable) pendingBulk() (usable, bytes int) {
 			sizes[f.id] += f.queued
 			bytes += f.queued
 		}
+		for _, q := range p.queues[:min(len(p.queues), maxLanes)] {
+			sizes[q.connection] += q.bytes
+			bytes += q.bytes
+		}
 	}
 	backlog := len(r.out.pods) > 0
 	for _, size := range sizes {
 		usable += lanesFor(size, backlog)
 	}
 	return usable, bytes
+}
+
+// keepsSlowStart reports whether a single transfer of packets should stay on the main connection for now. A new lane is slower at first,
+// and that delay would end the slow start of the transfer's own TCP, which then takes many seconds to reach a fast path's rate.
+func (r *Resumable) keepsSlowStart(usable, bytes int, now time.Time) bool {
+	if bytes < minBulk {
+		r.bulkSince = now
+	}
+	ramping := now.Sub(r.bulkSince) < slowStartRounds*r.path.roundTrip() && bytes < slowStartBytes
+	return ramping && usable == 1 && len(r.lanes) == 0 && r.HasConnections()
 }
 
 // probeIfSilent probes all responsive connections if nothing has arrived for too long, and returns the time until the next probe is due.

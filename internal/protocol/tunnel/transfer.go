@@ -30,6 +30,8 @@ func (r *Resumable) urgentCarrier() *carrier {
 	// If only the peer sends bulk data, priority frames use the additional connections (lanes), which are idle in this direction. On the
 	// main connection, their acknowledgments would be lost in the congested return direction, which would delay the node's RPCs.
 	lanesFree := r.path.lanes == 0 && r.dialer.peerDemand > 0
+	// On a LAN, a lane's queue is short, and one connection for all packets halves the system calls.
+	lanesFree = lanesFree || r.path.isLAN() && len(r.lanes) > 0 && r.HasConnections()
 	if !lanesFree && r.main.responsive() && r.main.bytes < urgentWindow {
 		return r.main
 	}

@@ -7,23 +7,14 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
-	"os"
-	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testnet"
-	"github.com/tombolo-dev/tombolo/test/repo"
 )
-
-// listedDifference matches the comments in docs/differences.md that give a probe's observation across the link.
-var listedDifference = regexp.MustCompile(`<!-- sockprobe (\S+): (.*?) -->`)
 
 // testParity compares the record of each path across a link with that between two pods of the ordinary node.
 func testParity(a applications) {
-	page, err := os.ReadFile(repo.Path("docs/differences.md"))
-	framework.Must(a.T, err)
 	for family, familyName := range []string{"IPv4", "IPv6"} {
 		reference := appPath{a.neighbor, a.ordinary}
 		for _, path := range append(a.paths(), reference) {
@@ -39,14 +30,11 @@ func testParity(a applications) {
 			}
 			want[name+"/host-port"] = ordinary[name]
 		}
-		for _, match := range listedDifference.FindAllStringSubmatch(string(page), -1) {
-			want[match[1]] = match[2]
-		}
 		for _, path := range a.paths() {
 			got := parseRecord(a.result(path.name() + familyName))
 			for _, name := range slices.Sorted(maps.Keys(want)) {
 				if got[name] != want[name] {
-					a.Errorf("%s over %s, %s: got %q, want %q; fix that, or list it in docs/differences.md", path.name(), familyName, name, got[name], want[name])
+					a.Errorf("%s over %s, %s: got %q, want %q", path.name(), familyName, name, got[name], want[name])
 				}
 			}
 		}

@@ -45,22 +45,12 @@ func TestApplications(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	a := startApplications(t)
-	for _, path := range a.paths() {
-		a.background(path.from, "publish-"+path.name(), "probe", "tcp-publish", path.to.backend())
-	}
 	a.step("sockets observe what they do on an ordinary node", testParity)
 	a.step("pods learn changes of names", testChangingNames)
 	a.step("policies judge the real ends of a hostPort", testHostPortPolicies)
 	a.step("a hostPort opens nothing else", testHostPortBounds)
 	a.step("an isolated pod needs a rule without ports for a ping", testPingPolicies)
 	a.step("the node counts dropped datagrams", testDropMetric)
-	a.step("a busy connection to a dead peer is reset", func(a applications) {
-		for _, path := range a.paths() {
-			if got := a.result("publish-" + path.name()); got != "connection reset by peer" {
-				a.Errorf("%s: the publisher observed %q", path.name(), got)
-			}
-		}
-	})
 	a.step("the pod network works below Multus", testMultus)
 }
 

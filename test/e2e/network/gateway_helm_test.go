@@ -76,7 +76,7 @@ func TestGatewayWithHelm(t *testing.T) {
 	f.RequireUnchanged(backend)
 	requireNetworkChecks(worker, r.Namespace)
 
-	if found := testnet.GatewayObjects(worker); !strings.Contains(found, "table inet tombolo-gw") || !strings.Contains(found, testbed.TomboloPool().String()+" via") {
+	if found := testnet.GatewayObjects(worker); !strings.Contains(found, "table inet tombolo-gw") || !strings.Contains(found, testbed.TomboloPool().String()+" dev tombolo-gw") {
 		t.Errorf("the node lacks the gateway's table or route:\n%s", found)
 	}
 	r.Helm("uninstall", r.Name, "--namespace", r.Namespace)
@@ -101,7 +101,7 @@ func requireConfinedGateway(f *framework.Fixture) {
 	framework.Must(f.T, err)
 	const kept = 1<<unix.CAP_NET_ADMIN | 1<<unix.CAP_NET_BIND_SERVICE
 	for _, want := range []string{
-		fmt.Sprintf("CapPrm:\t%016x\n", kept), fmt.Sprintf("CapBnd:\t%016x\n", kept|1<<unix.CAP_NET_RAW|1<<unix.CAP_SYS_ADMIN), "NoNewPrivs:\t1\n", "Seccomp:\t2\n",
+		fmt.Sprintf("CapPrm:\t%016x\n", kept), fmt.Sprintf("CapBnd:\t%016x\n", kept|1<<unix.CAP_MKNOD|1<<unix.CAP_NET_RAW|1<<unix.CAP_SYS_ADMIN), "NoNewPrivs:\t1\n", "Seccomp:\t2\n",
 	} {
 		if !strings.Contains(string(status), want) {
 			f.Errorf("the status of the gateway's process lacks %q:\n%s", want, status)

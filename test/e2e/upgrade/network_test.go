@@ -79,6 +79,11 @@ func testNetworkUpgrade(t *testing.T, cluster *framework.Fixture, current string
 		{"current ssh node and host", m.SSHNode.SwitchNodeBinary, current},
 		{"host rolled back", m.NATNode.SwitchHostBinary, old},
 		{"node rolled back", m.NATNode.SwitchNodeBinary, old},
+		{"gateway killed and rolled back", func(t *testing.T, binary string) {
+			framework.Must(t, (*m.Gateway).Kill())
+			m.Env.Binary = binary
+			m.StartGateway()
+		}, old},
 	} {
 		step.switchTo(t, step.binary)
 		if m.Step(step.name, func(m *testnet.Mesh) { u.check(m, fmt.Sprintf("step-%d", i)) }); t.Failed() {
@@ -98,7 +103,7 @@ allow: {hostNamespaces: [network], hostPaths: [{path: %q}], hostPorts: [%d],
 	m.NATNode.SwitchHostBinary(m.T, m.NATNode.HostBinary)
 	m.NATNode.NodeCommand = append(m.NATNode.NodeCommand, "--host-network-routes")
 	m.StartGateway()
-	m.RestartNodes(m.GatewayFlag(), "--network-policy")
+	m.RestartNodes(m.GatewayFlag(), "--network-policy", "--preserve-source-ip")
 
 	f := m.FixtureOn(m.NATNode)
 	u := &networkUpgrade{held: map[*framework.Node][]framework.PodSnapshot{}}

@@ -23,6 +23,7 @@
 //	                                  and received, in Unix ms, and finally the checksum
 //	reset ADDRESS                     check that a reset arrives as a reset, in both directions
 //	pods NAMESPACE                    list pods with client-go and the pod's service account token
+//	pause ADDRESS N                   like load, with N downloads that are not read, and one idle connection
 //	load ADDRESS BULK STALLED IDLE    hold that many connections until SIGTERM, and then check each of them
 //
 // It must not depend on Tombolo.

@@ -78,6 +78,28 @@ func load(ctx context.Context, address string, bulk, stalled, idle int) error {
 	return errors.Join(idleErr, closeErr, stalledErr)
 }
 
+// pause opens downloads that it does not read, and an idle connection, and prints "loaded". On SIGTERM it checks that all continue.
+func pause(ctx context.Context, address string, downloads int) error {
+	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM)
+	defer stop()
+	idle, err := openAll(address, 1, request{Operation: opEcho, Size: 1})
+	if err != nil {
+		return err
+	}
+	var paused []*net.TCPConn
+	for range downloads {
+		conn, err := open(address, dialTimeout, request{Operation: opSendLean, Size: math.MaxInt64})
+		if err != nil {
+			return err
+		}
+		paused = append(paused, conn)
+	}
+	fmt.Println("loaded")
+	<-ctx.Done()
+	idleErr := checkAll(idle, echoByte)
+	return errors.Join(idleErr, checkAll(paused, func(conn *net.TCPConn) error { return errors.Join(resume(conn), conn.Close()) }))
+}
+
 func openAll(address string, n int, r request) ([]*net.TCPConn, error) {
 	conns := make([]*net.TCPConn, n)
 	group, ctx := errgroup.WithContext(context.Background())

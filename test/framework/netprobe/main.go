@@ -70,6 +70,8 @@ func run(ctx context.Context, args []string) error {
 		return submit(args[1], opBusy, int64(n[0]))
 	case signature{"pods", 1, 0}:
 		return listPods(ctx, args[1])
+	case signature{"pause", 1, 1}:
+		return pause(ctx, args[1], n[0])
 	case signature{"load", 1, 3}:
 		return load(ctx, args[1], n[0], n[1], n[2])
 	}

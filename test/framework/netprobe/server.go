@@ -42,6 +42,7 @@ const (
 	opSlowName                  // respond with the host name after slowTime
 	opTrickle                   // read slowly until the connection ends, and print the result
 	opBusy                      // read only after busyTime, and print the result
+	opSendLean                  // like opSend, with a small send buffer
 )
 
 const socketBuffer = 128 << 10
@@ -125,6 +126,23 @@ func (s *server) serveTCP(listener net.Listener) error {
 	}
 }
 
+func sendLimited(conn *net.TCPConn, size int64) error {
+	if err := limitBuffers(conn); err != nil {
+		return err
+	}
+	_, err := io.CopyN(conn, payload(), size)
+	return err
+}
+
+func sendLean(conn *net.TCPConn, size int64) error {
+	const leanBuffer = 16 << 10
+	if err := conn.SetWriteBuffer(leanBuffer); err != nil {
+		return err
+	}
+	_, err := io.CopyN(conn, payload(), size)
+	return err
+}
+
 func (s *server) handle(conn *net.TCPConn) error {
 	var r request
 	err := binary.Read(conn, binary.BigEndian, &r)
@@ -132,6 +150,8 @@ func (s *server) handle(conn *net.TCPConn) error {
 		return err
 	}
 	switch r.Operation {
+	case opSendLean:
+		err = sendLean(conn, r.Size)
 	case opName, opSource:
 		_, err = io.WriteString(conn, s.identify(r.Operation, conn.RemoteAddr()))
 	case opSlowName:
@@ -143,9 +163,7 @@ func (s *server) handle(conn *net.TCPConn) error {
 			_, err = io.WriteString(conn, sum)
 		}
 	case opSend:
-		if err = limitBuffers(conn); err == nil {
-			_, err = io.CopyN(conn, payload(), r.Size)
-		}
+		err = sendLimited(conn, r.Size)
 	case opEcho:
 		if err = limitBuffers(conn); err == nil {
 			// The wrappers prevent splice, which needs a pipe for each connection.

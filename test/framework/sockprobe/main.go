@@ -63,7 +63,6 @@ var probes = map[string]probe{
 	"tcp-late-reader":   lateReader,
 	"tcp-keepalive":     idleWithDeadPeer,
 	"tcp-user-timeout":  busyWithDeadPeer(5*time.Second, timeout),
-	"tcp-publish":       busyWithDeadPeer(0, 5*time.Minute),
 	"udp-exchange":      exchange(10),
 	"udp-source-ip":     sourceIP("udp"),
 	"udp-source-port":   sourcePort("udp"),
@@ -103,9 +102,7 @@ func record(pod, service, host, unused, empty netip.AddrPort) {
 		running.Go(func() { fmt.Printf("%s%s: %s\n", name, suffix, probes[name].observe(to)) })
 	}
 	for name := range probes {
-		if name != "tcp-publish" { // an ordinary node needs 15 minutes
-			start(name, "", pod)
-		}
+		start(name, "", pod)
 	}
 	for _, name := range []string{"tcp-source-ip", "udp-source-ip", "udp-source-port"} {
 		start(name, "/service", service)

@@ -175,7 +175,7 @@ func (m *Mesh) StartGateway() {
 	framework.Must(m.T, err)
 	*m.Gateway, err = m.Host.Run("tombolo-gateway", m.Host.Command(context.Background(),
 		"env", "TOMBOLO_NODE_NAME="+m.NodeName,
-		"setpriv", "--no-new-privs", "--inh-caps=-all", "--bounding-set=-all,+net_admin,+net_bind_service,+net_raw,+sys_admin",
+		"setpriv", "--no-new-privs", "--inh-caps=-all", "--bounding-set=-all,+net_admin,+net_bind_service,+mknod,+net_raw,+sys_admin",
 		m.Env.Binary, "gateway", "--kubeconfig", kubeconfig, "--service-account", m.Namespace+"/"+GatewayAccount, "-v=4"))
 	framework.Must(m.T, err)
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/icmprelay"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 	"github.com/tombolo-dev/tombolo/internal/util/sockopt"
@@ -27,11 +28,13 @@ import (
 // errorDelay keeps a persistent socket error, such as a lack of file descriptors, from spinning a loop.
 const errorDelay = 100 * time.Millisecond
 
-// Options configure a Proxy. Dropping, ICMP and Metrics are optional.
+// Options configure a Proxy. Offer, Dropping, ICMP and Metrics are optional.
 type Options struct {
 	Namespace *router.Namespace
 	// Open starts a flow on the current tunnel, or fails if there is none.
 	Open func(tunnel.Target) (*tunnel.Flow, error)
+	// Offer returns the offer of a flow, or nil.
+	Offer func(tunnel.Target, tunnel.FirstPacket) *tunnel.PacketOffer
 	// Dropping is called before the SYN of a flow that was interrupted is dropped.
 	Dropping func(tunnel.Target)
 	// SharedBackends is true if DNAT can give captured flows to several addresses the same destination.
@@ -70,7 +73,7 @@ func Start(o Options) (*Proxy, error) {
 		handshakes: map[tunnel.Target]*handshake{}, datagrams: map[tunnel.Target]*session{},
 	}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
-	p.running.Go(func() { o.ICMP.Run(p.ctx, p.open) })
+	p.running.Go(func() { o.ICMP.Run(p.ctx, p.openFlow) })
 	err := o.Namespace.Do(func() error {
 		err := p.listen("4")
 		if err == nil && router.SupportsIPv6() {
@@ -116,11 +119,11 @@ func (p *Proxy) listen(version string) error {
 	return nil
 }
 
-// transparent lets a socket use captured addresses as its own, and report each datagram's original destination.
+// transparent lets a socket use captured addresses as its own, and report each datagram's original destination and class.
 func transparent(network, _ string, raw syscall.RawConn) error {
-	level, options := unix.SOL_IP, []int{unix.IP_TRANSPARENT, unix.IP_RECVORIGDSTADDR}
+	level, options := unix.SOL_IP, []int{unix.IP_TRANSPARENT, unix.IP_RECVORIGDSTADDR, unix.IP_RECVTOS}
 	if network[len(network)-1] == '6' {
-		level, options = unix.SOL_IPV6, []int{unix.IPV6_TRANSPARENT, unix.IPV6_RECVORIGDSTADDR}
+		level, options = unix.SOL_IPV6, []int{unix.IPV6_TRANSPARENT, unix.IPV6_RECVORIGDSTADDR, unix.IPV6_RECVTCLASS}
 	}
 	err := sockopt.Set(raw, unix.SOL_SOCKET, unix.SO_REUSEADDR, 1)
 	for _, option := range options {
@@ -129,8 +132,19 @@ func transparent(network, _ string, raw syscall.RawConn) error {
 	return err
 }
 
-// open starts a flow that is closed with the proxy.
-func (p *Proxy) open(target tunnel.Target) (*tunnel.Flow, error) {
+// open is openFlow with an offer.
+func (p *Proxy) open(target tunnel.Target, first tunnel.FirstPacket) (*tunnel.Flow, error) {
+	if p.opts.Offer != nil {
+		target.Packets = p.opts.Offer(target, first)
+	}
+	if len(first.Header) > 0 && !isSYN(first) && target.Packets == nil {
+		return nil, tunnel.AbortError(networkpb.Reason_REASON_RESET)
+	}
+	return p.openFlow(target)
+}
+
+// openFlow starts a flow that is closed with the proxy.
+func (p *Proxy) openFlow(target tunnel.Target) (*tunnel.Flow, error) {
 	flow, err := p.opts.Open(target)
 	if err == nil {
 		stop := context.AfterFunc(p.ctx, flow.Close)

@@ -4,6 +4,7 @@
 package capture
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -26,8 +27,8 @@ const (
 	// handshakeTimeout bounds the time from a SYN to its accepted connection. It exceeds the node's dial timeout, so it expires
 	// only on a silent link. The client's next retransmission then starts another handshake.
 	handshakeTimeout = 20 * time.Second
-	// headerBytes covers the longest IPv4 header, the ports and the sequence number.
-	headerBytes  = 68
+	// headerBytes covers the longest headers of IPv4 and TCP.
+	headerBytes  = 120
 	queueBuffer  = 8 << 20
 	bindAttempts = 20
 	// While the link is down, a SYN is tried again every retryPeriod, because the client's backoff grows to many seconds. retryTime ends
@@ -36,6 +37,12 @@ const (
 	retryTime   = 900 * time.Millisecond
 	// maxRetrying is the number of handshakes from which a SYN without a flow is dropped at once. No flow limit counts such a SYN.
 	maxRetrying = 512
+)
+
+// The least size of a TCP header, and the positions of its fields.
+const (
+	minTCPHeader                            = 20
+	sequenceOffset, sizeOffset, flagsOffset = 4, 12, 13
 )
 
 // handshake is a TCP flow whose connection the listener has not accepted yet.
@@ -85,11 +92,12 @@ func (p *Proxy) bindQueue() error {
 	return nil
 }
 
-// heldSYN is a packet in the queue. A verdict fails only if the queue is closed, which drops the packet.
+// heldSYN is a packet in the queue: a SYN, or with router.Capture.Resumes the first packet that the router sees of a connection. A verdict
+// fails only if the queue is closed, which drops the packet.
 type heldSYN struct {
-	queue    *nfqueue.Nfqueue
-	id       uint32
-	sequence uint32
+	queue *nfqueue.Nfqueue
+	id    uint32
+	first tunnel.FirstPacket
 }
 
 func (s heldSYN) approve() {
@@ -102,13 +110,15 @@ func (s heldSYN) drop()   { _ = s.queue.SetVerdict(s.id, nfqueue.NfDrop) }
 // a local backend or another endpoint.
 func (p *Proxy) fail(s heldSYN, target tunnel.Target, err error) {
 	switch reason, _ := errors.AsType[tunnel.AbortError](err); networkpb.Reason(reason) {
+	case networkpb.Reason_REASON_PACKETS: // the last hop has sent it
+		s.drop()
 	case networkpb.Reason_REASON_LINK_DOWN, networkpb.Reason_REASON_TIMEOUT, networkpb.Reason_REASON_UNSPECIFIED: // the last is a process that exits
-		if p.opts.Dropping != nil {
+		if p.opts.Dropping != nil && isSYN(s.first) {
 			p.opts.Dropping(target)
 		}
 		s.drop()
 	case networkpb.Reason_REASON_UNREACHABLE: // a reset would suggest a live machine, as to Java's isReachable
-		if p.opts.ICMP.RejectSYN(target, s.sequence) {
+		if isSYN(s.first) && p.opts.ICMP.RejectSYN(target, binary.BigEndian.Uint32(s.first.Header[sequenceOffset:])) {
 			s.drop()
 		} else {
 			s.refuse()
@@ -120,12 +130,12 @@ func (p *Proxy) fail(s heldSYN, target tunnel.Target, err error) {
 
 // hold opens a flow for a SYN. It does not block.
 func (p *Proxy) hold(syn heldSYN, packet []byte) {
-	target, sequence, ok := parseSYN(packet)
+	target, first, ok := parseSYN(packet)
 	if !ok {
 		syn.refuse()
 		return
 	}
-	syn.sequence = sequence
+	syn.first = first
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if pending := p.handshakes[target]; pending != nil { // a retransmission
@@ -136,7 +146,7 @@ func (p *Proxy) hold(syn heldSYN, packet []byte) {
 		}
 		return
 	}
-	flow, err := p.open(target)
+	flow, err := p.open(target, syn.first)
 	retryUntil := p.opts.Clock.Now()
 	if len(p.handshakes) < maxRetrying {
 		retryUntil = retryUntil.Add(retryTime)
@@ -152,7 +162,7 @@ func (p *Proxy) hold(syn heldSYN, packet []byte) {
 			err = p.relay(syn, flow, pending)
 		}
 		for p.mayRetry(err, retryUntil) && backoff.Sleep(p.ctx, p.opts.Clock, retryPeriod) {
-			if flow, err = p.open(target); err == nil {
+			if flow, err = p.open(target, syn.first); err == nil {
 				err = p.relay(syn, flow, pending)
 			}
 		}
@@ -186,6 +196,9 @@ func (p *Proxy) complete(syn heldSYN, flow *tunnel.Flow, pending *handshake) (*n
 	defer timer.Stop()
 	if err := flow.AwaitConfirmation(); err != nil {
 		return nil, err
+	}
+	if !isSYN(syn.first) { // a hop of release 0.11 has dialed a new connection
+		return nil, tunnel.AbortError(networkpb.Reason_REASON_RESET)
 	}
 	if p.opts.SharedBackends {
 		p.forgetPredecessor(flow.Target)
@@ -262,21 +275,30 @@ func newTarget(protocol networkpb.Protocol, source, destination netip.AddrPort) 
 	return tunnel.Target{Protocol: protocol, Source: unmap(source), Destination: unmap(destination)}
 }
 
-// parseSYN reads the addresses, the ports and the sequence number of a TCP packet. It rejects IPv6 extension headers.
-func parseSYN(packet []byte) (tunnel.Target, uint32, bool) {
+func isSYN(first tunnel.FirstPacket) bool {
+	const syn = 0x02
+	return first.Header[flagsOffset]&syn != 0
+}
+
+// parseSYN returns the target and a copy of the header of a TCP packet. It rejects IPv6 extension headers.
+func parseSYN(packet []byte) (_ tunnel.Target, first tunnel.FirstPacket, ok bool) {
 	var addresses, ports []byte
 	switch {
 	case len(packet) >= 20 && packet[0]>>4 == 4:
 		addresses, ports = packet[12:20], packet[min(int(packet[0]&0xf)*4, len(packet)):]
+		first.Class = packet[1]
 	case len(packet) >= 40 && packet[0]>>4 == 6 && packet[6] == router.TCP:
 		addresses, ports = packet[8:40], packet[40:]
+		first.Class = packet[0]<<4 | packet[1]>>4
 	}
-	if len(ports) < 8 {
-		return tunnel.Target{}, 0, false
+	if len(ports) < minTCPHeader {
+		return tunnel.Target{}, first, false
 	}
+	size := max(int(ports[sizeOffset]>>4)*4, minTCPHeader)
 	source, _ := netip.AddrFromSlice(addresses[:len(addresses)/2])
 	destination, _ := netip.AddrFromSlice(addresses[len(addresses)/2:])
 	target := newTarget(networkpb.Protocol_PROTOCOL_TCP,
 		netip.AddrPortFrom(source, binary.BigEndian.Uint16(ports)), netip.AddrPortFrom(destination, binary.BigEndian.Uint16(ports[2:])))
-	return target, binary.BigEndian.Uint32(ports[4:]), true
+	first.Header = bytes.Clone(ports[:min(size, len(ports))])
+	return target, first, true
 }

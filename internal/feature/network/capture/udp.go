@@ -5,6 +5,7 @@ package capture
 
 import (
 	"bytes"
+	"encoding/binary"
 	"net"
 	"net/netip"
 	"syscall"
@@ -25,7 +26,7 @@ const (
 // receive handles the datagrams that belong to no session socket yet.
 func (p *Proxy) receive(listener *net.UDPConn) {
 	queue := tunnel.NewReceiveBuffer(listener, p.opts.Metrics)
-	buffer, control := make([]byte, 64<<10), make([]byte, unix.CmsgSpace(unix.SizeofSockaddrInet6))
+	buffer, control := make([]byte, 64<<10), make([]byte, unix.CmsgSpace(unix.SizeofSockaddrInet6)+unix.CmsgSpace(unix.SizeofInt))
 	// A new session waits until the listener has passed on its datagrams, so that its first burst stays in order.
 	var waiting []*session
 	reads := 0
@@ -50,14 +51,15 @@ func (p *Proxy) receive(listener *net.UDPConn) {
 			return
 		}
 		queue.CountDrops()
-		destination, ok := originalDestination(control[:controlLength])
+		messages, _ := unix.ParseSocketControlMessage(control[:controlLength])
+		destination, ok := originalDestination(messages)
 		if !ok {
 			continue
 		}
 		target := newTarget(networkpb.Protocol_PROTOCOL_UDP, source, destination)
 		s := p.findSession(target)
 		if s == nil {
-			s = p.openSession(target)
+			s = p.openSession(target, trafficClass(messages))
 			if s == nil {
 				p.opts.Metrics.Dropped(tunnel.DropUndeliverable, 1)
 				continue
@@ -86,8 +88,8 @@ func (p *Proxy) findSession(target tunnel.Target) *session {
 }
 
 // openSession returns a session that the caller must pass to relayUDP, or nil if the datagram must be dropped.
-func (p *Proxy) openSession(target tunnel.Target) *session {
-	flow, err := p.open(target)
+func (p *Proxy) openSession(target tunnel.Target, class uint8) *session {
+	flow, err := p.open(target, tunnel.FirstPacket{Class: class})
 	if err != nil {
 		p.opts.ICMP.RejectUDP(target, tunnel.ReasonOf(err))
 		return nil
@@ -130,8 +132,19 @@ func (p *Proxy) relayUDP(s *session) {
 	}
 }
 
-func originalDestination(control []byte) (netip.AddrPort, bool) {
-	messages, _ := unix.ParseSocketControlMessage(control)
+func trafficClass(messages []unix.SocketControlMessage) uint8 {
+	for _, message := range messages {
+		switch h := message.Header; {
+		case h.Level == unix.SOL_IP && h.Type == unix.IP_TOS:
+			return message.Data[0]
+		case h.Level == unix.SOL_IPV6 && h.Type == unix.IPV6_TCLASS:
+			return uint8(binary.NativeEndian.Uint32(message.Data)) //nolint:gosec // one byte in an int
+		}
+	}
+	return 0
+}
+
+func originalDestination(messages []unix.SocketControlMessage) (netip.AddrPort, bool) {
 	for _, message := range messages {
 		address, _ := unix.ParseOrigDstAddr(&message)
 		switch a := address.(type) {

@@ -4,16 +4,18 @@
 // Package gateway is "tombolo gateway": it captures an ordinary node's traffic to the pods on Tombolo hosts, and passes each flow to
 // the node that holds its destination. kube-proxy has already chosen the backend, so the gateway knows nothing about Services.
 //
-// The gateway is a router namespace without pods. Capturing in the node's own namespace would need no CAP_SYS_ADMIN, but TPROXY does not
+// The gateway is an edge of package packets, and a router namespace without pods for the flows. Capturing in the node's own namespace would need no CAP_SYS_ADMIN, but TPROXY does not
 // work behind a bridge with br_netfilter. The gateway pins one thread in its namespace and then drops that capability. It drops
-// CAP_NET_RAW too, once it has the raw sockets for ICMP.
+// CAP_NET_RAW and CAP_MKNOD too, once it has the raw sockets for ICMP and /dev/net/tun.
 //
 // # Objects on the node
 //
-//   - The veth tombolo-gw, with link-local addresses and routes to each CIDR of the pool, leads traffic into the gateway's own network
-//     namespace. The IPv6 pool defaults to fd74:6f6d:626f::/48.
-//   - The nftables table "inet tombolo-gw" keeps kube-proxy and the CNI from masquerading the clients, and clamps the MSS. After SIGKILL
-//     only this table stays, and it has no effect without the veth. If other software removes the table or a route, the gateway restores it
+//   - The TUN device tombolo-gw has the routes to each CIDR of the pool, and outlives the process. The gateway copies the packets of flows
+//     between it and a second device in its namespace. Without TUN, tombolo-gw is a veth into that namespace, with link-local addresses,
+//     and ends with the process. Release 0.11 deletes a link of that name, and refuses to start beside any other with such a route. The
+//     IPv6 pool defaults to fd74:6f6d:626f::/48.
+//   - The nftables table "inet tombolo-gw" keeps kube-proxy and the CNI from masquerading the clients, and clamps the MSS. It has no
+//     effect without the interface. If other software removes the table or a route, the gateway restores it
 //     within 15 s. Until then, clients on that node are masqueraded, or cannot reach pods on the hosts. The deletion of a route in
 //     the local table starts that repair at once.
 //   - A set in that table names the gateway's service account, until five minutes after its exit. A gateway with another service account
@@ -35,9 +37,8 @@
 // # Stopping
 //
 // The gateway drains its flows, and then looks for a DaemonSet with the name of its service account. If that exists, or the API server
-// does not respond, the table stays and drops the traffic to the pool until the next gateway runs, for at most five minutes. A node
-// that the DaemonSet no longer selects keeps that table, without effect. On a node without a default route, clients get
-// ENETUNREACH between two gateways. The table also keeps port 8475 from refusing connections.
+// does not respond, the TUN device and the table stay. With a veth, that table drops the traffic to the pool until the next gateway runs,
+// for at most five minutes, and clients on a node without a default route get ENETUNREACH between two gateways. The table also keeps port 8475 from refusing connections.
 //
 // # Threats
 //

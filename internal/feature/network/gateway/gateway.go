@@ -26,11 +26,13 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/capture"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/icmprelay"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/packets"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/util/prestop"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
@@ -62,10 +64,13 @@ type gateway struct {
 	directory atomic.Pointer[peer.Directory]
 	hello     atomic.Pointer[networkpb.PeerHello]
 	renewAt   time.Time
-	metrics   *tunnel.Metrics
-	flows     *tunnel.Account // the total of both directions
-	icmp      *icmprelay.Relay
-	pods      *localPods // nil without NodeName
+	// packetProblem is PeerHello.packet_problem.
+	packetProblem string
+	metrics       *tunnel.Metrics
+	flows         *tunnel.Account // the total of both directions
+	icmp          *icmprelay.Relay
+	edge          *packets.Edge // nil if the gateway relays only flows
+	pods          *localPods    // nil without NodeName
 }
 
 // Run serves until ctx is canceled, and drains its flows. It then removes what it added to the node, except for the rules that make
@@ -85,13 +90,16 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, g.closeRouter(ctx, r)) }()
+	if r.PacketProblem != nil {
+		g.packetProblem = safetext.Excerpt(r.PacketProblem.Error())
+	}
 	g.icmp = icmprelay.New(g.metrics, o.Clock)
 	defer g.icmp.Close()
 	if err := g.icmp.Listen(r.Router); err != nil {
 		o.Logger.Warn("Failed to relay ICMP, so this node cannot ping the pods on hosts", "error", err)
 	}
 	if err := dropSetupCapabilities(); err != nil {
-		o.Logger.Warn("Failed to drop CAP_SYS_ADMIN and CAP_NET_RAW", "error", err)
+		o.Logger.Warn("Failed to drop CAP_SYS_ADMIN, CAP_NET_RAW and CAP_MKNOD", "error", err)
 	}
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -118,7 +126,10 @@ func Run(ctx context.Context, o Options) (err error) {
 	defer client.Close()
 	drainer := tunnel.NewDrainer(o.Clock, o.Logger)
 	prestop.Register(ctx, drainer.Drain)
+	stopEdge := g.startEdge(r, client.Open)
+	defer stopEdge()
 	proxy, err := capture.Start(capture.Options{
+		Offer:     g.offer,
 		Namespace: r.Namespace,
 		Open:      drainer.GateOpen(client.Open),
 		Dropping:  g.forgetAttempt,
@@ -215,13 +226,13 @@ func (g *gateway) watch(ctx context.Context, running *sync.WaitGroup, changed ch
 	}
 }
 
-// dropSetupCapabilities removes CAP_SYS_ADMIN and CAP_NET_RAW from all threads, before the process handles any traffic.
+// dropSetupCapabilities removes CAP_SYS_ADMIN, CAP_NET_RAW and CAP_MKNOD from all threads, before the process handles any traffic.
 func dropSetupCapabilities() error {
 	header, data := &unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}, new([2]unix.CapUserData)
 	if err := unix.Capget(header, &data[0]); err != nil {
 		return err
 	}
-	const dropped = 1<<unix.CAP_SYS_ADMIN | 1<<unix.CAP_NET_RAW
+	const dropped = 1<<unix.CAP_SYS_ADMIN | 1<<unix.CAP_NET_RAW | 1<<unix.CAP_MKNOD
 	data[0].Effective &^= dropped
 	data[0].Permitted &^= dropped
 	data[0].Inheritable &^= dropped

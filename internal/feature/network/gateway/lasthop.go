@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/icmprelay"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/packets"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -30,6 +31,7 @@ type lastHop struct {
 	pods   *localPods
 	icmp   *icmprelay.Relay
 	ports  *tunnel.SourcePorts
+	edge   *packets.Edge // nil if the gateway relays only flows
 	// ciliumDevice is the path in sysfs that exists if the node has Cilium.
 	ciliumDevice string
 }
@@ -51,7 +53,7 @@ func (h lastHop) serve(flow *tunnel.Flow) {
 		h.icmp.Serve(flow, flow.Source.Addr())
 		return
 	}
-	h.ports.Connect(flow, h.router.LastHopDialer(flow.Protocol.Network(), flow.Source.Addr(), flow.Destination.Addr()))
+	h.edge.Connect(flow, h.ports, h.router.LastHopDialer(flow.Protocol.Network(), flow.Source.Addr(), flow.Destination.Addr()))
 }
 
 // refusal returns why the gateway must not dial a target, or REASON_UNSPECIFIED.
@@ -84,7 +86,7 @@ func (g *gateway) attach(ctx context.Context, running *sync.WaitGroup, r *router
 		listener.Close()
 		return err
 	}
-	hop := lastHop{router: r, pods: g.pods, icmp: g.icmp, ports: &tunnel.SourcePorts{}, ciliumDevice: "/sys/class/net/cilium_host"}
+	hop := lastHop{router: r, pods: g.pods, icmp: g.icmp, edge: g.edge, ports: &tunnel.SourcePorts{}, ciliumDevice: "/sys/class/net/cilium_host"}
 	token := func() string { return g.hello.Load().GetToken() }
 	running.Go(func() {
 		peer.ServeNodes(ctx, listener, token, peer.ServerOptions{

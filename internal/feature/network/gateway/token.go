@@ -42,7 +42,7 @@ func (g *gateway) renewToken(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("requesting a token for %s: %w", g.Account, apierr.Classify(err))
 	}
-	g.hello.Store(&networkpb.PeerHello{Token: token.Status.Token})
+	g.hello.Store(&networkpb.PeerHello{Token: token.Status.Token, PacketProblem: g.packetProblem})
 	g.renewAt = now.Add(token.Status.ExpirationTimestamp.Sub(now) / 10)
 	return nil
 }

@@ -17,8 +17,10 @@ import (
 	"google.golang.org/grpc"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/packets"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	hostpolicy "github.com/tombolo-dev/tombolo/internal/host/policy"
 	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
@@ -73,6 +75,8 @@ type Options struct {
 	SiteCIDR netip.Prefix
 	// Lanes enables resumable tunnels.
 	Lanes *lanes.Hub
+	// FlowsOnly keeps the host from forwarding packets.
+	FlowsOnly bool
 	// ReadOnly limits the agent to Inspect and SelfTest.
 	ReadOnly   bool
 	Runtime    Runtime
@@ -97,6 +101,10 @@ type Agent struct {
 	// inbound is the data plane while it takes flows from the node.
 	inbound atomic.Pointer[dataPlane]
 
+	// edge is that of the data plane, or nil. packetProblem is InspectResponse.packet_problem.
+	edge          atomic.Pointer[edge]
+	packetProblem atomic.Pointer[string]
+
 	mu     sync.Mutex
 	router *router.Router // nil until Configure needs one
 	plane  *dataPlane     // nil while the cluster network is off
@@ -114,6 +122,9 @@ type Agent struct {
 func New(o Options) *Agent {
 	a := &Agent{opts: o, log: ratelog.New(o.Logger, o.Clock), metrics: tunnel.NewMetrics(o.Registerer), state: state{lists: newLists()}}
 	a.metrics.ReportDrops = true
+	if o.Registerer != nil {
+		o.Registerer.MustRegister(packets.NewGauge(a.packetConnections))
+	}
 	a.drainer = tunnel.NewDrainer(o.Clock, o.Logger)
 	a.ctx, a.cancel = context.WithCancel(context.Background())
 	if o.Lanes != nil {
@@ -163,6 +174,7 @@ func (a *Agent) release() {
 func (a *Agent) stopPlane() {
 	if a.plane != nil {
 		a.inbound.Store(nil)
+		a.edge.Store(nil)
 		a.plane.close()
 		a.plane = nil
 	}
@@ -196,6 +208,7 @@ func (s *service) Inspect(ctx context.Context, _ *networkpb.InspectRequest) (*ne
 	if err == nil {
 		resp.AcceptsInbound, resp.AcceptsHostInbound = s.policy.Inbound, s.policy.Inbound && s.policy.HostInbound
 		resp.TunnelInstance = s.agent.instance
+		resp.PacketProblem = ptr.Deref(s.agent.packetProblem.Load(), "")
 	}
 	return resp, errgrpc.ToGRPC(err)
 }

@@ -34,6 +34,7 @@ type dataPlane struct {
 	proxy    *capture.Proxy
 	icmp     *icmprelay.Relay
 	ports    tunnel.SourcePorts
+	edge     *edge // nil if the host relays only flows
 	resolver *dnsproxy.Resolver
 	dns      *dnsproxy.Server
 	zone     atomic.Pointer[dnsproxy.Zone]
@@ -110,7 +111,9 @@ func (a *Agent) startPlane() (*dataPlane, error) {
 	if err := icmp.Listen(a.router); err != nil {
 		a.opts.Logger.Warn("Failed to relay ICMP, so pings do not cross the link", "error", err)
 	}
+	edge := a.startEdge()
 	proxy, err := capture.Start(capture.Options{
+		Offer:          edge.offer,
 		Namespace:      a.router.Namespace,
 		Open:           a.drainer.GateOpen(a.openFlow),
 		SharedBackends: a.opts.SiteCIDR.IsValid(),
@@ -120,9 +123,10 @@ func (a *Agent) startPlane() (*dataPlane, error) {
 		Logger:         a.opts.Logger,
 	})
 	if err != nil {
+		edge.close()
 		return nil, err
 	}
-	d := &dataPlane{router: a.router, proxy: proxy, icmp: icmp, redirector: router.Redirector{Router: a.router}}
+	d := &dataPlane{router: a.router, edge: edge, proxy: proxy, icmp: icmp, redirector: router.Redirector{Router: a.router}}
 	d.site = site{router: a.router, clock: a.opts.Clock}
 	d.resolver = dnsproxy.NewResolver(dnsproxy.Options{
 		Session:      func() *tunnel.Session { return a.datagrams.Load().current() },
@@ -150,7 +154,8 @@ func (d *dataPlane) update(p *plan) (err error) {
 		return err
 	}
 	old, next := d.applied, new(p.capture)
-	next.Services = d.site.split(next.Services)
+	next.Services, next.Packets = d.site.split(next.Services), d.edge != nil
+	d.edge.setSite(p.site)
 	all := old == nil
 	if d.applied = nil; all {
 		old = &router.Capture{}
@@ -280,6 +285,7 @@ func (d *dataPlane) setRemote(usable bool) error {
 func (d *dataPlane) close() {
 	d.site.probing.Wait()
 	d.proxy.Close()
+	d.edge.close()
 	d.closeDNS()
 }
 

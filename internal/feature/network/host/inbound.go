@@ -48,5 +48,5 @@ func (d *dataPlane) connectToPod(flow *tunnel.Flow) {
 		flow.Connect(dialer, flow.Destination)
 		return
 	}
-	d.ports.Connect(flow, dialer)
+	d.edge.acceptor(flow).Connect(flow, &d.ports, dialer)
 }

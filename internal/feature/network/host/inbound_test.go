@@ -285,6 +285,7 @@ func TestGatewayKeepsSourcesAndLeavesNothing(t *testing.T) {
 	go tunnel.NewSession(far, o).Run(t.Context()) //nolint:errcheck // as above
 	proxy, err := capture.Start(capture.Options{Namespace: gateway.Namespace, Open: session.Open, Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler)})
 	must(t, err)
+	m.passFlows(gateway)
 	for range 2 { // the second call restores the interface
 		must(t, gateway.Attach())
 		m.expect(client, "10.251.3.4:53", "10.244.0.2 to 10.251.3.4:53")

@@ -74,12 +74,17 @@ func newMachine(t *testing.T) *machine {
 	m.cluster = services.Input{
 		Node: "edge", Domain: "cluster.local", ServiceCIDRs: []netip.Prefix{netip.MustParsePrefix("10.96.0.0/16"), netip.MustParsePrefix("fd00:96::/112")},
 	}
+	m.newDialer()
+	return m
+}
+
+// newDialer replaces the node's state, as a new process does.
+func (m *machine) newDialer() {
 	m.dialer = flows.NewDialer(func() []netip.Addr {
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		return m.podIPs
 	}, clock.RealClock{})
-	return m
 }
 
 func (m *machine) CNIConfig(context.Context) (cri.CNIConfig, error) { return m.cni, nil }

@@ -17,6 +17,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/capture"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/packets"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
@@ -25,6 +26,18 @@ import (
 // startEchoGateway starts a gateway whose flows are answered with "from <client address>".
 func (m *machine) startEchoGateway() *router.Gateway {
 	return m.startEchoGatewayWith(func(open tunnel.OpenFunc) tunnel.OpenFunc { return open })
+}
+
+// passFlows runs an edge that makes no offers, so that all of a gateway's packets reach its namespace.
+func (m *machine) passFlows(gateway *router.Gateway) {
+	if gateway.Devices == nil {
+		return
+	}
+	open := func(tunnel.Target) (*tunnel.Flow, error) {
+		return nil, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)
+	}
+	_, stop := gateway.Devices.Start(packets.EdgeOptions{Open: open, Group: noGroup, Clock: clock.RealClock{}}, slog.New(slog.DiscardHandler))
+	m.Cleanup(stop)
 }
 
 // startEchoGatewayWith also wraps the function that opens the flows.
@@ -45,6 +58,7 @@ func (m *machine) startEchoGatewayWith(wrap func(tunnel.OpenFunc) tunnel.OpenFun
 	}
 	go session.Run(m.Context())                   //nolint:errcheck // ends with the test
 	go tunnel.NewSession(far, o).Run(m.Context()) //nolint:errcheck // as above
+	m.passFlows(gateway)
 	proxy, err := capture.Start(capture.Options{
 		Namespace: gateway.Namespace,
 		Open:      wrap(session.Open),

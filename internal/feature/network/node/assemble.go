@@ -4,6 +4,7 @@
 package node
 
 import (
+	"net/netip"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/clusterwatch"
@@ -17,6 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/ports"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/warn"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/packets"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
@@ -67,6 +69,9 @@ func (c *Controller) assembleFlows(previous *Controller, identity *peer.Identity
 		inherited = previous.tunnels
 	}
 	c.tunnels = hosttunnel.NewManager(env, c.dialer, inherited)
+	if env.Registerer != nil {
+		env.Registerer.MustRegister(packets.NewGauge(c.dialer.Packets.Connections))
+	}
 	if !env.Settings.PreserveSourceIP {
 		return
 	}
@@ -106,6 +111,7 @@ func (c *Controller) assembleState(identity *peer.Identity) {
 		NodesChanged:    c.signal.notifyNodes,
 		OthersChanged:   c.signal.notify,
 	}
+	c.dialer.Group = func(addr netip.Addr) string { return c.cluster.Directory().OwnerName(addr) }
 	c.pods = &podTracker{env: c.env}
 	c.tables = &tableBuilder{Env: c.env, scope: c.scope, index: services.NewIndex(), table: &services.Table{}}
 	c.policies = &enforce.Rules{

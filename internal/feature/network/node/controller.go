@@ -79,6 +79,7 @@ type Controller struct {
 func (c *Controller) Run(ctx context.Context) {
 	defer c.env.Running.Wait()
 	defer c.stop(ctx)
+	c.env.Running.Go(func() { c.dialer.Packets.Run(ctx, c.env.Clock) })
 	hello := &networkpb.PeerHello{Node: c.env.NodeName}
 	peers := peer.NewClient(peer.ClientOptions{
 		Identity: c.peerPort.Identity, Directory: c.cluster.Directory, Hello: func() *networkpb.PeerHello { return hello },

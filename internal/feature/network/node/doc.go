@@ -5,8 +5,8 @@
 // network, claims the host's pod CIDR, sends the Service state to the host, and connects flows to their endpoints: those of the
 // host's pods, of gateways and other nodes, and of its own NodePorts. It evaluates the NetworkPolicies for each of them.
 //
-// The link carries flows, not packets, because an unprivileged node pod can only open ordinary sockets. Package tunnel multiplexes the
-// flows, packages router and capture intercept them on the host, and package peer carries them between nodes and gateways.
+// Every connection begins as a flow. Package tunnel multiplexes the flows, packages router and capture intercept them on the host, and
+// package peer carries them between nodes and gateways. Unless the node dials the endpoint itself, package packets then takes over.
 //
 // # Terms
 //

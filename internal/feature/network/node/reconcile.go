@@ -90,6 +90,7 @@ func (c *Controller) configure(ctx context.Context, found warn.Set) (offReason s
 	found.AddDecision(host, decision)
 	c.network.ExternalCNI = host.GetPodNetwork() == networkpb.PodNetwork_POD_NETWORK_EXTERNAL
 	c.network.HostAccepts = host.GetAcceptsInbound()
+	c.network.PacketProblem = safetext.Excerpt(host.GetPacketProblem())
 	if c.network.ExternalCNI && decision.NetworkPolicy && decision.NoClusterNetwork == "" {
 		found.Add(networkpb.ReasonNetworkPolicyFailed,
 			"The host has its own CNI, which must enforce NetworkPolicy for the traffic that does not cross the link")

@@ -40,6 +40,12 @@ func (c *Controller) publishReport() {
 	if c.env.Settings.Gateway.Name != "" {
 		report.Gateway = c.env.Settings.Gateway.String()
 	}
+	if problem := c.network.PacketProblem; problem != "" {
+		report.TrafficProblems = append(report.TrafficProblems, "this host's connections with the cluster do not outlive a restart: "+problem)
+	}
+	if problem := c.peerPort.GatewayProblem(); problem != "" {
+		report.TrafficProblems = append(report.TrafficProblems, problem)
+	}
 	c.status.report.Store(report)
 }
 

@@ -24,6 +24,8 @@ import (
 const (
 	// redialDelay is how long flows to a node fail immediately after its connection has failed.
 	redialDelay = 500 * time.Millisecond
+	// replacedPeriod is how often a connected client checks whether its node has been replaced.
+	replacedPeriod = time.Second
 	// presentPeriod is how often a gateway checks for a renewed token, which it then presents to the nodes to which it is connected.
 	presentPeriod = 10 * time.Second
 )
@@ -122,7 +124,7 @@ func (c *Client) Open(target tunnel.Target) (*tunnel.Flow, error) {
 func (c *Client) run(id connKey, node string, session *tunnel.Session, stream *pendingStream) {
 	var cancel context.CancelCauseFunc
 	stream.ctx, cancel = context.WithCancelCause(c.ctx)
-	c.running.Go(func() { c.cancelStaleDial(id, node, stream, cancel) })
+	c.running.Go(func() { c.cancelIfReplaced(id, node, stream, cancel) })
 	if token := c.opts.Hello().GetToken(); token != "" {
 		c.running.Go(func() { c.presentTokens(stream.ctx, id, token) })
 	}
@@ -138,10 +140,13 @@ func (c *Client) run(id connKey, node string, session *tunnel.Session, stream *p
 	delete(c.sessions, id)
 }
 
-// cancelStaleDial cancels a pending dial if the node publishes another key or address. The IP of a deleted node pod does not respond, so
-// the flows would wait for handshakeTimeout, and their clients' retransmissions could not reach the replacement pod until then.
-func (c *Client) cancelStaleDial(id connKey, node string, stream *pendingStream, cancel context.CancelCauseFunc) {
-	for backoff.Sleep(stream.ctx, c.opts.Clock, recordRetryPeriod) && !stream.dialed.Load() {
+// cancelIfReplaced ends a connection if the node publishes another key or address. The IP of a deleted node pod does not respond, so
+// flows and packets would wait for handshakeTimeout or deadTimeout, and could not reach the replacement pod until then.
+func (c *Client) cancelIfReplaced(id connKey, node string, stream *pendingStream, cancel context.CancelCauseFunc) {
+	for period := recordRetryPeriod; backoff.Sleep(stream.ctx, c.opts.Clock, period); {
+		if stream.dialed.Load() {
+			period = replacedPeriod
+		}
 		current := c.opts.Directory().byName[node]
 		if current != nil && (current.Key != id.key || current.Address != id.address) {
 			cancel(errReplaced)

@@ -119,6 +119,14 @@ func (d *Directory) Owner(addr netip.Addr) *Member {
 	return d.blocks[index].owner
 }
 
+// OwnerName returns the name of the node that holds an address, or "".
+func (d *Directory) OwnerName(addr netip.Addr) string {
+	if owner := d.Owner(addr); owner != nil {
+		return owner.Name
+	}
+	return ""
+}
+
 // PodCIDRs returns the pod CIDRs that the named node holds.
 func (d *Directory) PodCIDRs(name string) []netip.Prefix {
 	if member := d.byName[name]; member != nil {

@@ -100,12 +100,12 @@ func (l *gatewayLink) release(flow *tunnel.Flow) {
 	delete(l.bypassing, flow)
 }
 
-// idleFor reports whether neither end has had a flow for that time. The gateway keeps one until its pod has received the data, which the
-// end of the connection would discard.
+// idleFor reports whether the link carries no packets, and neither end has had a flow for that time. The gateway keeps one until its pod
+// has received the data, which the end of the connection would discard.
 func (l *gatewayLink) idleFor(d time.Duration) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	silent := l.session == nil || l.clock.Since(l.session.LastSeen()) >= d
+	silent := l.session == nil || l.clock.Since(l.session.LastSeen()) >= d && !l.session.HasConnections()
 	return silent && l.flows == 0 && l.clock.Since(l.usedAt) >= d
 }
 

@@ -45,10 +45,12 @@ type ServerOptions struct {
 	// Account enforces flow and memory limits across all connections. If it is nil, each connection has its own limits.
 	Account *tunnel.Account
 	// Accept handles an incoming flow, after the server has verified that the client may use the flow's source address.
-	Accept  func(*tunnel.Flow)
-	Metrics *tunnel.Metrics
-	Clock   clock.WithTickerAndDelayedExecution
-	Logger  *slog.Logger
+	Accept func(*tunnel.Flow)
+	// FlowsOnly, if set, is told of each connection from a gateway that cannot forward packets. ctx ends with that connection.
+	FlowsOnly func(ctx context.Context, gateway net.Addr, problem string)
+	Metrics   *tunnel.Metrics
+	Clock     clock.WithTickerAndDelayedExecution
+	Logger    *slog.Logger
 }
 
 // Listen opens the TCP port on which this process accepts its peers, with keepalive and dead-peer detection.
@@ -121,6 +123,9 @@ func (s *server) serve(ctx context.Context, raw net.Conn) {
 	if err != nil {
 		s.log.Warn("Rejected a connection on the peer port", "from", raw.RemoteAddr().String(), "error", err)
 		return
+	}
+	if problem := hello.GetPacketProblem(); problem != "" && hello.GetNode() == "" && s.FlowsOnly != nil {
+		s.FlowsOnly(ctx, raw.RemoteAddr(), problem)
 	}
 	session := tunnel.NewSession(c, tunnel.Options{
 		Limits:  tunnel.PeerLimits,

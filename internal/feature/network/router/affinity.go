@@ -63,9 +63,9 @@ func remoteClients(s Service, flows []*netlink.ConntrackFlow) map[netip.Addr]boo
 	for _, flow := range flows {
 		destination := addrPort(flow.Forward.DstIP, flow.Forward.DstPort)
 		responder := addrPort(flow.Reverse.SrcIP, flow.Reverse.SrcPort)
-		untranslated := flow.Forward.Protocol == s.Protocol && destination == s.Frontend && responder == s.Frontend
+		remote := flow.Forward.Protocol == s.Protocol && destination == s.Frontend && (responder == s.Frontend || flow.Mark == markPackets)
 		// A key of the wrong length would fail the whole transaction.
-		if client := addrPort(flow.Forward.SrcIP, 0).Addr(); untranslated && client.Is4() == s.Frontend.Addr().Is4() {
+		if client := addrPort(flow.Forward.SrcIP, 0).Addr(); remote && client.Is4() == s.Frontend.Addr().Is4() {
 			clients[client] = true
 		}
 	}

@@ -53,6 +53,10 @@ type Capture struct {
 	Ports      []PortRange
 	DNSServers []netip.Addr
 	Services   []Service
+	// Packets is set on a host after OpenPacketPath.
+	Packets bool
+	// Resumes also holds the first packet of a TCP connection that is open already. It is set on a gateway with devices.
+	Resumes bool
 }
 
 // Routes reports whether the router has the IP family of addr. Only such addresses may be captured.
@@ -117,6 +121,12 @@ func (r *Router) addCaptureRules(conn *nftables.Conn, c Capture, queue expr.Any)
 	}
 	captured := conntrackMarkIs(markCaptured)
 	hold.add(isSYN(), captured, term{queue})
+	if c.Resumes {
+		hold.add(protocolIs(TCP), captured, isUnconfirmed(), term{queue})
+	}
+	if c.Packets {
+		addPacketRules(conn, table)
+	}
 	divert.add(isSYN(), captured, not(markIs(MarkApproved)), setMark(markUnserved), verdict(expr.VerdictAccept))
 	tproxy := toProxy()
 	for _, protocol := range []uint8{TCP, UDP} {

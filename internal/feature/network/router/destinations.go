@@ -214,10 +214,10 @@ func addDestinationRules(conn *nftables.Conn, table *nftables.Table, kept []*nft
 	c := addChain(conn, table, "select", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityDNAT+5)
 	accept := verdict(expr.VerdictAccept)
 	capture := slices.Concat(setConntrackMark(markCaptured), accept)
-	const reply = 1 // IP_CT_DIR_REPLY
-	c.add(term{&expr.Ct{Register: 1, Key: expr.CtKeyDIRECTION}, equal([]byte{reply})}, accept)
+	c.add(isReply(), accept)
 	c.add(conntrackMarkIs(markCaptured), accept)
 	c.add(conntrackMarkIs(markDirect), accept)
+	c.add(conntrackMarkIs(markPackets), accept)
 	// A direct flow whose peer has left must not follow the default route.
 	addChain(conn, table, "confine", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter).
 		add(outputIs(routerUplink), conntrackMarkIs(markDirect), not(inputIs(siteLink)), verdict(expr.VerdictDrop))

@@ -13,6 +13,9 @@
 // decides, so a flow outlives the destination that admitted it. With the owner's bridge CNI, an ip rule on the host sends the captured
 // traffic from the bridge into the router.
 //
+// A connection of package packets has markPackets instead, which leads it to the router's TUN device. The rules that set and use that mark
+// are in tables that release 0.11 replaces, so a rollback ends their effect.
+//
 // While it has a filter, the router itself translates the hostPorts for its pods.
 //
 // In a site network, the router also has a VXLAN interface with a route to each peer's pod CIDRs. A flow's conntrack mark records whether

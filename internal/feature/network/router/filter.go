@@ -101,6 +101,11 @@ func (r *Router) writeFilter(f *Filter) error {
 		ingress.add(isEstablished(), accept)
 		egress.add(inputIs(routerUplink), accept)
 		ingress.add(outputIs(routerUplink), accept)
+		// The node has applied the policies to these connections.
+		for _, c := range []chain{egress, ingress} {
+			c.add(inputIs(packetLink), accept)
+			c.add(outputIs(packetLink), accept)
+		}
 		// The peer's router applies the policies of its own pods.
 		egress.add(inputIs(siteLink), accept)
 		ingress.add(outputIs(siteLink), accept)

@@ -19,7 +19,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// gatewayLink is the name of a gateway's veth, and of its nftables table, in the namespace of its node.
+// gatewayLink is the name of a gateway's interface, and of its nftables table, in the namespace of its node.
 const gatewayLink = "tombolo-gw"
 
 // gatewayAddresses returns the addresses at the two ends of a gateway's veth. They are link-local: every node has the same ones, and a CNI
@@ -36,11 +36,15 @@ func (f *family) gatewayAddresses() (router, node netip.Prefix) {
 var gatewayErrorSource = netip.MustParsePrefix("fd74:6f6d:626e::5/128")
 
 // Gateway is a router without pods on an ordinary node, which captures the traffic to the pool of all Tombolo hosts. Nothing keeps its
-// namespace alive, so the kernel removes the veth and its routes when the process exits.
+// namespace alive. The node's TUN device and its routes outlive the process, but a veth in its place does not.
 //
 // It writes no sysctl and mounts nothing, so it works in a container that is not privileged.
 type Gateway struct {
 	*Router
+	// Devices is nil if the link to the node is a veth, and PacketProblem is then the reason.
+	Devices       *GatewayDevices
+	PacketProblem error
+
 	pool []netip.Prefix
 	// sources are the node's addresses for its own connections to each CIDR of pool.
 	sources map[netip.Prefix]netip.Addr
@@ -51,7 +55,8 @@ type Gateway struct {
 	lastHopPort uint16
 }
 
-// NewGateway creates the namespace and its capture rules. Traffic reaches it after Attach. Only NewGateway needs CAP_SYS_ADMIN.
+// NewGateway creates the namespace and its capture rules. Traffic reaches it after Attach. Only NewGateway needs CAP_SYS_ADMIN and
+// CAP_MKNOD.
 func NewGateway(pool []netip.Prefix) (*Gateway, error) {
 	config := Config{PodCIDRs: pool}
 	if err := CheckKernel(gatewayNetwork | config.ipv6Feature()); err != nil {
@@ -77,17 +82,17 @@ func NewGateway(pool []netip.Prefix) (*Gateway, error) {
 }
 
 func (g *Gateway) setUp() error {
-	// The kernel removes the veth of a process that was killed with a delay.
-	if err := errors.Join(g.pin(), deleteLink(gatewayLink)); err != nil {
+	if err := g.pin(); err != nil {
 		return err
 	}
-	for _, cidr := range g.pool {
-		existing, err := listRoutes(familyOf(cidr.Addr()).af, netlink.Route{Dst: IPNet(cidr)}, netlink.RT_FILTER_DST)
-		if err != nil {
-			return fmt.Errorf("listing the node's routes: %w", err)
-		} else if len(existing) > 0 {
-			return fmt.Errorf("the node already has a route to %s: remove it, or use another --pod-network-pool: %w", cidr, errdefs.ErrFailedPrecondition)
+	g.Devices, g.PacketProblem = g.openDevices()
+	if g.Devices == nil { // the kernel removes the veth of a process that was killed with a delay
+		if err := deleteLink(gatewayLink); err != nil {
+			return err
 		}
+	}
+	if err := g.checkPoolRoutes(); err != nil {
+		return err
 	}
 	g.findSources()
 	err := g.Do(func() error {
@@ -100,10 +105,14 @@ func (g *Gateway) setUp() error {
 	if err := g.SetEchoRules(false); err != nil {
 		return err
 	}
-	if err := g.SetCaptureRules(Capture{}); err != nil {
+	if err := g.SetCaptureRules(Capture{Resumes: g.Devices != nil}); err != nil {
 		return err
 	}
 	return g.SetCaptureRoutes(g.pool)
+}
+
+func errPoolRouted(cidr netip.Prefix) error {
+	return fmt.Errorf("the node already has a route to %s: remove it, or use another --pod-network-pool: %w", cidr, errdefs.ErrFailedPrecondition)
 }
 
 // findSources records the node's addresses on its default routes. It names the interface, so that a VPN's ip rules do not select the VPN's
@@ -124,7 +133,7 @@ func (g *Gateway) findSources() {
 	}
 }
 
-// replaceLostSources removes the veth and selects new sources if the node has lost one, as it does when a VPN disconnects.
+// replaceLostSources removes the link with its routes, and selects new sources if the node has lost one, as it does when a VPN disconnects.
 func (g *Gateway) replaceLostSources() error {
 	local, err := localAddresses()
 	if err != nil {
@@ -144,13 +153,10 @@ func (g *Gateway) Attach() error {
 	if err := g.replaceLostSources(); err != nil {
 		return err
 	}
-	// Creating a veth and moving one end needs only CAP_NET_ADMIN.
-	veth := &netlink.Veth{LinkAttrs: netlink.NewLinkAttrs(), PeerName: routerUplink, PeerNamespace: netlink.NsFd(g.fd()), PeerTxQLen: -1}
-	veth.Name, veth.MTU, veth.HardwareAddr = gatewayLink, hostMTU(), randomMAC()
-	if err := netlink.LinkAdd(veth); err != nil && !errors.Is(err, unix.EEXIST) {
-		return fmt.Errorf("creating interface %s: %w", gatewayLink, err)
+	if err := g.ensureLink(); err != nil {
+		return err
 	}
-	others, err := otherDestinations(veth.Name)
+	others, err := otherDestinations(gatewayLink)
 	if err != nil {
 		return err
 	}
@@ -159,12 +165,15 @@ func (g *Gateway) Attach() error {
 	for _, cidr := range g.pool {
 		f := familyOf(cidr.Addr())
 		router, node := f.gatewayAddresses()
-		route := via(cidr, router)
+		route := g.routeIntoGateway(cidr)
 		route.Src = g.sources[cidr].AsSlice()
-		inner, outer = append(inner, router), append(outer, node)
+		inner = append(inner, router)
+		if g.Devices == nil {
+			outer = append(outer, node)
+		}
 		innerRoutes, outerRoutes = append(innerRoutes, via(f.all, node)), append(outerRoutes, route)
 		if f == ipv6 { // the route lets the errors pass a reverse path filter
-			innerLoopback, pinned = append(innerLoopback, gatewayErrorSource), append(pinned, via(gatewayErrorSource, router))
+			innerLoopback, pinned = append(innerLoopback, gatewayErrorSource), append(pinned, g.routeIntoGateway(gatewayErrorSource))
 		} else {
 			pinned = append(pinned, onLink(node))
 		}
@@ -254,6 +263,12 @@ func setTimeoutPolicies() {
 	})
 }
 
+// localhostSource replaces the source of a client that uses a NodePort at localhost. It is not global, so such a connection is a flow.
+func localhostSource() netip.Addr {
+	_, node := ipv4.gatewayAddresses()
+	return node.Addr()
+}
+
 // addGatewayTable keeps the clients' addresses. The first NAT rule that matches wins, so translating the source to itself keeps the CNI
 // and kube-proxy from masquerading it. Replies always return through this node, so they need no masquerading.
 func addGatewayTable(conn *nftables.Conn) {
@@ -261,8 +276,7 @@ func addGatewayTable(conn *nftables.Conn) {
 	table := conn.AddTable(inetTable(gatewayLink))
 	addClampChain(conn, table, gatewayLink)
 	snat := addChain(conn, table, "postrouting", nftables.ChainTypeNAT, nftables.ChainHookPostrouting, prioritySNAT-2)
-	_, node := ipv4.gatewayAddresses()
-	snat.add(outputIs(gatewayLink), sourceIn(localhost), snatTo(node.Addr()))
+	snat.add(outputIs(gatewayLink), sourceIn(localhost), snatTo(localhostSource()))
 	for _, f := range supportedFamilies() {
 		snat.add(outputIs(gatewayLink), f.loadSource(), term{f.nat(expr.NATTypeSourceNAT, 0)})
 	}
@@ -271,7 +285,7 @@ func addGatewayTable(conn *nftables.Conn) {
 // Close removes everything that the gateway added to the node.
 func (g *Gateway) Close() error {
 	err := errors.Join(deleteLink(gatewayLink), applyRules(func(conn *nftables.Conn) { deleteTable(conn, gatewayLink) }))
-	return errors.Join(err, g.Router.Close(), g.lock.Close())
+	return errors.Join(err, g.Devices.Close(), g.Router.Close(), g.lock.Close())
 }
 
 // UsableCIDRs drops the IPv6 CIDRs if new interfaces in this namespace have no IPv6.

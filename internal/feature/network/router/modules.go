@@ -34,6 +34,8 @@ const (
 	ClusterIPv6
 	// UDPCleanup moves a UDP flow off a Service's removed backend. The cluster network works without it.
 	UDPCleanup
+	// Packets is what a host and a gateway need to forward packets. They relay flows without it.
+	Packets
 	udpHostPorts
 	gatewayNetwork
 	hostFeatures = PodNetwork | ClusterNetwork | SiteNetwork | NetworkPolicy | ClusterIPv6 | UDPCleanup | udpHostPorts
@@ -66,7 +68,7 @@ var (
 	conntrackNetlinkModule = &module{
 		name:     "nf_conntrack_netlink",
 		config:   "CONFIG_NF_CT_NETLINK",
-		neededBy: UDPCleanup | SiteNetwork | udpHostPorts,
+		neededBy: UDPCleanup | SiteNetwork | Packets | udpHostPorts,
 		try:      tryConntrackNetlink,
 	}
 
@@ -96,6 +98,7 @@ var (
 		{name: "nfnetlink_queue", config: "CONFIG_NETFILTER_NETLINK_QUEUE", neededBy: capturing, try: tryQueueNetlink},
 		{name: "nft_queue", config: "CONFIG_NFT_QUEUE", neededBy: capturing, try: tryQueue, after: inetModule},
 		{name: "vxlan", config: "CONFIG_VXLAN", neededBy: SiteNetwork, try: tryVXLAN},
+		{name: "tun", config: "CONFIG_TUN", neededBy: Packets, try: func(*nftables.Conn) error { return tryTUN() }},
 		fibModule,
 	}
 )

@@ -224,9 +224,17 @@ func deleteUDPConntrack(match func(destination, backend netip.AddrPort) bool) er
 		return nil
 	}
 	return deleteConntrack(func(flow *netlink.ConntrackFlow) bool {
-		return flow.Forward.Protocol == unix.IPPROTO_UDP &&
-			match(addrPort(flow.Forward.DstIP, flow.Forward.DstPort), addrPort(flow.Reverse.SrcIP, flow.Reverse.SrcPort))
+		destination, backend := addrPort(flow.Forward.DstIP, flow.Forward.DstPort), addrPort(flow.Reverse.SrcIP, flow.Reverse.SrcPort)
+		if flow.Mark == markPackets { // the node has selected its backend, as for a flow
+			backend = destination
+		}
+		return flow.Forward.Protocol == unix.IPPROTO_UDP && match(destination, backend)
 	})
+}
+
+// crossesLink reports whether a pod's connection is a flow, or packets.
+func crossesLink(flow *netlink.ConntrackFlow) bool {
+	return flow.Mark == markCaptured || flow.Mark == markPackets
 }
 
 func listConntrack(f *family) ([]*netlink.ConntrackFlow, error) {

@@ -276,7 +276,7 @@ func (r *Router) connect(record podRecord, pod Pod) error {
 		if err := configureLink(veth.Name, gateways, toPod); err != nil {
 			return err
 		}
-		if err := r.admitSource(record); err != nil {
+		if err := r.admitSources(record); err != nil {
 			return err
 		}
 		return limitBandwidth(veth, record.ifb(), pod.IngressRate, pod.EgressRate)

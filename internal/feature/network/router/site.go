@@ -184,7 +184,7 @@ func routePeers(cidrs []netip.Prefix, link int) error {
 func dropMisroutedUDP(s Site) error {
 	return deleteConntrack(func(flow *netlink.ConntrackFlow) bool {
 		direct := s.IsDirect(addrPort(flow.Reverse.SrcIP, 0).Addr())
-		return flow.Forward.Protocol == UDP && (flow.Mark == markDirect && !direct || flow.Mark == markCaptured && direct)
+		return flow.Forward.Protocol == UDP && (flow.Mark == markDirect && !direct || crossesLink(flow) && direct)
 	})
 }
 

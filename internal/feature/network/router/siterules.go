@@ -56,6 +56,7 @@ func (r *Router) writeSiteRules(s Site, mtu int) error {
 		// The path is selected after DNAT and before destinationTable. A flow without a reply yet follows a change of the path.
 		path := addChain(conn, table, "path", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityDNAT+4)
 		path.add(isEstablished(), accept)
+		path.add(conntrackMarkIs(markPackets), accept)
 		for _, p := range s.Peers {
 			for _, cidr := range p.PodCIDRs {
 				if p.Direct {

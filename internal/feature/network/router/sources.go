@@ -25,13 +25,22 @@ func validateSources() error {
 		return writeListedSources(nil, nil)
 	}
 	return applyRules(func(conn *nftables.Conn) {
-		addChain(conn, conn.AddTable(inetTable(sourcesTable)), "validate", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityRaw).
-			add(noRouteToSource(), verdict(expr.VerdictDrop))
+		addChain(conn, flushTable(conn, sourcesTable), "validate", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityRaw).
+			add(not(inputIs(packetLink)), noRouteToSource(), verdict(expr.VerdictDrop))
 	})
 }
 
-// admitSource lets a new pod send from its addresses. It runs in the router's namespace.
-func (r *Router) admitSource(pod podRecord) error {
+// rewriteSourceRules exempts packetLink, whose sources the host process verifies, in a router of an earlier release. It runs in the router's
+// namespace, with the lock.
+func (r *Router) rewriteSourceRules() error {
+	if hasChain(sourcesTable, listedSourcesChain) {
+		return r.admitSources()
+	}
+	return validateSources()
+}
+
+// admitSources lets the recorded pods and new ones send from their addresses. It runs in the router's namespace.
+func (r *Router) admitSources(added ...podRecord) error {
 	if !hasChain(sourcesTable, listedSourcesChain) {
 		return nil
 	}
@@ -40,7 +49,7 @@ func (r *Router) admitSource(pod podRecord) error {
 		return err
 	}
 	pods := map[string][]Address{}
-	for _, record := range append(records, pod) {
+	for _, record := range append(records, added...) {
 		pods[record.veth()] = r.addresses(record.offset)
 	}
 	return writeListedSources(r.config.PodCIDRs, pods)
@@ -57,6 +66,7 @@ func writeListedSources(podCIDRs []netip.Prefix, pods map[string][]Address) erro
 		}
 		c.add(inputIs(routerUplink), accept)
 		c.add(inputIs(loopback.Name), accept)
+		c.add(inputIs(packetLink), accept)
 		c.add(sourceIn(ipv6LinkLocal), accept) // neighbor discovery
 		for veth, addresses := range pods {
 			for _, address := range addresses {

@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netpolicy"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/packets"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
@@ -48,6 +49,8 @@ type Dialer struct {
 	RebuildPolicies func()
 	// Preserver is nil without --preserve-source-ip.
 	Preserver *SourcePreserver
+	// Group returns the name of the node that holds an address, or "". It is optional.
+	Group func(netip.Addr) string
 	// Table gives new flows their endpoints. Policies applies to them, and is nil if NetworkPolicy is not enforced.
 	Table    atomic.Pointer[services.Table]
 	Policies atomic.Pointer[netpolicy.Evaluator]
@@ -66,6 +69,9 @@ type Dialer struct {
 
 // selections records which Service endpoint was chosen for each open flow, and for each client with session affinity.
 type selections struct {
+	// Packets has the connections that are no flows.
+	Packets *packets.Switch
+
 	mu        sync.Mutex
 	sticky    map[client]stickiness
 	endpoints map[*tunnel.Flow]netip.AddrPort // the chosen endpoint of each open flow
@@ -88,6 +94,7 @@ type stickiness struct {
 func NewDialer(podIPs func() []netip.Addr, clk clock.WithDelayedExecution) *Dialer {
 	d := &Dialer{podIPs: podIPs, clock: clk}
 	d.selections = &selections{sticky: map[client]stickiness{}, endpoints: map[*tunnel.Flow]netip.AddrPort{}, receivers: map[*tunnel.Flow]netip.Addr{}}
+	d.Packets = packets.NewSwitch()
 	d.Table.Store(&services.Table{})
 	return d
 }
@@ -159,6 +166,11 @@ func (d *Dialer) forget(flow *tunnel.Flow) {
 // TCP connections outlive their endpoint's removal, as they do with kube-proxy, and so do UDP flows to the address of a pod on another
 // node.
 func (d *Dialer) Prune() {
+	d.pruneFlows()
+	d.prunePackets()
+}
+
+func (d *Dialer) pruneFlows() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	table := d.Table.Load()

@@ -75,6 +75,8 @@ func (d *Dialer) ServeService(flow *tunnel.Flow) {
 		return known || !table.MayBecomeReachable(flow.Destination.Addr())
 	})
 	switch {
+	case flow.PacketOffer().Resumes():
+		d.resume(flow)
 	case !known && d.Table.Load().MayBecomeReachable(flow.Destination.Addr()): // no pod has the address
 		flow.Abort(networkpb.Reason_REASON_UNREACHABLE)
 	case !known:
@@ -92,6 +94,7 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 	table := d.Table.Load()
 	endpoint, known := d.translateHostPort(table, services.Destination{Protocol: flow.Protocol, Address: endpoint})
 	next := tunnel.Target{Protocol: flow.Protocol, Source: flow.Source, Destination: endpoint}
+	next.Packets = d.offer(flow, endpoint)
 	local, toHost := networkpb.Contains(table.PodCIDRs, endpoint.Addr()), table.IsHost(endpoint.Addr())
 	kubeletAPI, isKubelet := table.KubeletAPI(services.Destination{Protocol: flow.Protocol, Address: endpoint})
 	switch {
@@ -103,6 +106,8 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 		flow.Abort(d.unknown(endpoint.Addr(), networkpb.Reason_REASON_UNREACHABLE))
 	case table.IsPodEndpoint(endpoint.Addr()) && !d.awaitPod(flow.Context(), endpoint.Addr()):
 		flow.Abort(networkpb.Reason_REASON_LINK_DOWN) // the pod may be gone, and the client's retry can get another endpoint
+	case flow.PacketOffer().Resumes() && next.Packets == nil: // the next hop would dial
+		flow.Abort(networkpb.Reason_REASON_UNKNOWN_DESTINATION)
 	case !d.allowsDNSAlias(table, flow.Target) && !d.allowed(flow.Context(), table, next):
 		flow.Abort(networkpb.Reason_REASON_NETWORK_POLICY)
 	case isKubelet:
@@ -122,7 +127,7 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 func (d *Dialer) forwardToPeer(flow *tunnel.Flow, table *services.Table, next tunnel.Target) {
 	for _, cidr := range table.PodCIDRs {
 		if cidr.Addr().Is4() == next.Destination.Addr().Is4() && !cidr.Contains(flow.Source.Addr()) {
-			next.Source = netip.AddrPortFrom(router.HostAddress(cidr), flow.Source.Port())
+			next.Source, next.Packets = netip.AddrPortFrom(router.HostAddress(cidr), flow.Source.Port()), nil
 		}
 	}
 	flow.Forward(d.ToPeer, next)

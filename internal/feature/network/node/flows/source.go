@@ -54,6 +54,10 @@ func (s *SourcePreserver) connect(flow *tunnel.Flow, next tunnel.Target, dns []n
 	}
 	m, isPod := locator.locate(next.Destination.Addr())
 	direct := func(cause error) {
+		if flow.PacketOffer().Resumes() && !errors.Is(cause, peer.ErrNotLocal) { // the gateway may return
+			flow.Abort(networkpb.Reason_REASON_LINK_DOWN)
+			return
+		}
 		if errors.Is(cause, peer.ErrDNSLimit) && !slices.Contains(dns, next.Destination) {
 			flow.Abort(networkpb.Reason_REASON_FLOW_LIMIT)
 			return

@@ -18,7 +18,9 @@ type Host struct {
 	// OwnCIDRs are the node's pod CIDRs in the built-in pod network, and HostAccepts is whether the host accepts inbound flows to them.
 	OwnCIDRs    []netip.Prefix
 	HostAccepts bool
-	ExternalCNI bool
+	// PacketProblem is why the host relays all connections as flows, or "".
+	PacketProblem string
+	ExternalCNI   bool
 	// Subnets are the networks that the host is attached to, and Routes those to which it has a specific route.
 	Subnets, Routes []netip.Prefix
 	// ClaimPending is set while a transient error keeps the node from learning its pod CIDRs, as when a restarted process has connected to

@@ -10,10 +10,12 @@ import (
 	"net"
 	"net/netip"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/clusterwatch"
@@ -21,6 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // publishPeriod is the shortest time between two writes of the Node's annotation.
@@ -36,6 +39,18 @@ type PeerPort struct {
 
 	port        uint16 // zero until the port is open
 	publishedAt time.Time
+	// flowsOnly is the problem of the gateway without packets that has connected last, until that connection ends.
+	flowsOnly atomic.Pointer[string]
+}
+
+// GatewayProblem returns why a connected gateway relays all connections as flows, or "".
+func (p *PeerPort) GatewayProblem() string { return ptr.Deref(p.flowsOnly.Load(), "") }
+
+func (p *PeerPort) noteFlowsOnly(ctx context.Context, gateway net.Addr, problem string) {
+	address, _, _ := net.SplitHostPort(gateway.String())
+	text := fmt.Sprintf("connections through the gateway at %s do not outlive a restart: %s", address, safetext.Excerpt(problem))
+	p.flowsOnly.Store(&text)
+	context.AfterFunc(ctx, func() { p.flowsOnly.CompareAndSwap(&text, nil) })
 }
 
 // IsOpen reports whether Listen has opened the port.
@@ -59,6 +74,7 @@ func (p *PeerPort) Listen(ctx context.Context, network netconfig.Host) error {
 		Reviews:   p.Credentials.Client.AuthenticationV1().TokenReviews(),
 		Pool:      netconfig.WholePool(p.Settings.Pool),
 		Accept:    p.Accept,
+		FlowsOnly: p.noteFlowsOnly,
 		Metrics:   p.Metrics,
 		Clock:     p.Clock,
 		Logger:    p.Logger,
