@@ -57,7 +57,7 @@
 //   - A tunnel carries no offload header. The edge derives it from the packet, so a peer cannot make the kernel write a checksum over a port.
 //   - An ICMP error passes if it quotes a connection of its own destination. The edge replaces its source with the quoted destination, and drops one that reports
 //     an MTU below 1280. No other ICMP message passes.
-//   - The router drops a packet from the link that matches any other connection of a pod, such as one to the host's LAN.
+//   - The router drops a packet from the link that matches another TCP connection of a pod, or a UDP session that does not cross the link.
 //   - A gateway cannot take over a connection of another gateway that is still connected. After a node's restart, the first gateway that
 //     resumes a connection gets it, so a compromised one that knows the client's port can win that race.
 //   - A node removes the entries of a pod that is gone, and of a UDP session whose endpoint has left its Service. The session's next

@@ -143,7 +143,9 @@ func addPacketRules(conn *nftables.Conn, table *nftables.Table) {
 	c.add(not(inputIs(packetLink)), accept)
 	c.add(conntrackMarkIs(markPackets), accept)
 	c.add(isUnconfirmed(), setConntrackMark(markPackets), accept)
-	c.add(protocolIs(UDP), conntrackMarkIs(markInbound), setConntrackMark(markPackets), accept) // an entry that has outlived its flow
+	for _, mark := range []uint32{markCaptured, markInbound} { // such an entry outlives its flow, and a late reply is a new session
+		c.add(protocolIs(UDP), conntrackMarkIs(mark), setConntrackMark(markPackets), accept)
+	}
 	// The host process has authorized each packet of the device. The cluster chooses its source, so it must not pass as a part of another
 	// connection.
 	c.add(verdict(expr.VerdictDrop))
