@@ -35,7 +35,7 @@ func open(address string, timeout time.Duration, r request) (*net.TCPConn, error
 	if err != nil {
 		return nil, err
 	}
-	if err := binary.Write(conn, binary.BigEndian, r); err != nil {
+	if err := errors.Join(r.Operation.setKeepAlive(conn.(*net.TCPConn)), binary.Write(conn, binary.BigEndian, r)); err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
 	return conn.(*net.TCPConn), nil

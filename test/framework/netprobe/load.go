@@ -82,7 +82,7 @@ func load(ctx context.Context, address string, bulk, stalled, idle int) error {
 func pause(ctx context.Context, address string, downloads int) error {
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM)
 	defer stop()
-	idle, err := openAll(address, 1, request{Operation: opEcho, Size: 1})
+	idle, err := openAll(address, 1, request{Operation: opIdleEcho, Size: 1})
 	if err != nil {
 		return err
 	}

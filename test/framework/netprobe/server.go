@@ -43,7 +43,16 @@ const (
 	opTrickle                   // read slowly until the connection ends, and print the result
 	opBusy                      // read only after busyTime, and print the result
 	opSendLean                  // like opSend, with a small send buffer
+	opIdleEcho                  // like opEcho, without keepalive
 )
+
+// setKeepAlive turns keepalive off for the operations that must outlast an outage. Go's default ends an idle connection after 150 s of it.
+func (op operation) setKeepAlive(conn *net.TCPConn) error {
+	if op != opVerify && op != opStream && op != opSendLean && op != opIdleEcho {
+		return nil
+	}
+	return conn.SetKeepAlive(false)
+}
 
 const socketBuffer = 128 << 10
 
@@ -146,7 +155,7 @@ func sendLean(conn *net.TCPConn, size int64) error {
 func (s *server) handle(conn *net.TCPConn) error {
 	var r request
 	err := binary.Read(conn, binary.BigEndian, &r)
-	if err != nil {
+	if err := errors.Join(err, r.Operation.setKeepAlive(conn)); err != nil {
 		return err
 	}
 	switch r.Operation {
@@ -164,7 +173,7 @@ func (s *server) handle(conn *net.TCPConn) error {
 		}
 	case opSend:
 		err = sendLimited(conn, r.Size)
-	case opEcho:
+	case opEcho, opIdleEcho:
 		if err = limitBuffers(conn); err == nil {
 			// The wrappers prevent splice, which needs a pipe for each connection.
 			_, err = io.CopyBuffer(struct{ io.Writer }{conn}, struct{ io.Reader }{conn}, make([]byte, r.Size))
