@@ -159,7 +159,7 @@ func createTUNFile() error {
 }
 
 func tryTUN() error {
-	t, err := openTUN("probe", false)
+	t, err := openTUN("probe-tun", false)
 	if err != nil {
 		return err
 	}
