@@ -124,7 +124,7 @@ func (c *Client) Open(target tunnel.Target) (*tunnel.Flow, error) {
 func (c *Client) run(id connKey, node string, session *tunnel.Session, stream *pendingStream) {
 	var cancel context.CancelCauseFunc
 	stream.ctx, cancel = context.WithCancelCause(c.ctx)
-	c.running.Go(func() { c.cancelIfReplaced(id, node, stream, cancel) })
+	c.running.Go(func() { c.cancelIfReplaced(id, node, session, stream, cancel) })
 	if token := c.opts.Hello().GetToken(); token != "" {
 		c.running.Go(func() { c.presentTokens(stream.ctx, id, token) })
 	}
@@ -140,12 +140,15 @@ func (c *Client) run(id connKey, node string, session *tunnel.Session, stream *p
 	delete(c.sessions, id)
 }
 
-// cancelIfReplaced ends a connection if the node publishes another key or address. The IP of a deleted node pod does not respond, so
-// flows and packets would wait for handshakeTimeout or deadTimeout, and could not reach the replacement pod until then.
-func (c *Client) cancelIfReplaced(id connKey, node string, stream *pendingStream, cancel context.CancelCauseFunc) {
+// cancelIfReplaced ends a pending dial, or a connection with packets, if the node publishes another key or address. The IP of a deleted node
+// pod does not respond, so they would wait for handshakeTimeout or deadTimeout, and could not reach the replacement pod until then.
+func (c *Client) cancelIfReplaced(id connKey, node string, session *tunnel.Session, stream *pendingStream, cancel context.CancelCauseFunc) {
 	for period := recordRetryPeriod; backoff.Sleep(stream.ctx, c.opts.Clock, period); {
 		if stream.dialed.Load() {
 			period = replacedPeriod
+			if !session.HasConnections() {
+				continue
+			}
 		}
 		current := c.opts.Directory().byName[node]
 		if current != nil && (current.Key != id.key || current.Address != id.address) {
