@@ -166,17 +166,20 @@ func TestGatewayConntrackTimeouts(t *testing.T) {
 	for af, address := range map[netlink.InetFamily]string{unix.AF_INET: "10.251.3.4:80", unix.AF_INET6: "[fd74:6f6d:626f:3::4]:80"} {
 		_, err := client.ask("udp", address)
 		must(t, err)
-		conn, err := client.dial("tcp", address)
-		must(t, err)
-		defer conn.Close()
 		m.eventually(func() error { // the server has closed its side
+			// Each attempt has a new connection, because conntrack takes a retransmitted FIN for that of the other side.
+			conn, err := client.dial("tcp", address)
+			must(t, err)
+			t.Cleanup(func() { conn.Close() })
 			var flows []*netlink.ConntrackFlow
 			must(t, gateway.Do(func() (err error) { flows, err = netlink.ConntrackTableList(netlink.ConntrackTable, af); return err }))
 			timeouts := map[uint8]uint32{}
 			for _, flow := range flows {
-				timeouts[flow.Forward.Protocol] = flow.TimeOut
+				if flow.TimeOut <= 3600 { // a connection that is still established has more
+					timeouts[flow.Forward.Protocol] = max(timeouts[flow.Forward.Protocol], flow.TimeOut)
+				}
 			}
-			if timeouts[router.UDP] <= 60 || timeouts[router.TCP] <= 3000 || timeouts[router.TCP] > 3600 {
+			if timeouts[router.UDP] <= 60 || timeouts[router.TCP] <= 3000 {
 				return fmt.Errorf("the timeouts by protocol are %v", timeouts)
 			}
 			return nil
