@@ -45,7 +45,7 @@ func Suites() []Suite {
 		{Name: "plugins", Parallel: 5, Long: true, Artifacts: basic(pluginImages)},
 		{Name: "pool", Parallel: 6, Artifacts: helm(kubectlPlugin)},
 		{Name: "install", Parallel: 6, Artifacts: helm(kubectlPlugin)},
-		{Name: "network", Parallel: 5, Artifacts: helm(kubectlPlugin, SockprobeBinary)},
+		{Name: "network", Parallel: 5, Artifacts: helm(kubectlPlugin, SockprobeBinary, NextTomboloImage)},
 		{Name: "link", Parallel: 6, Artifacts: helm(SkewedBinary, ExampleBinary)},
 		{Name: "host", Parallel: 6, Artifacts: basic(TomboloImage, NextTomboloImage, kubectlPlugin, last, releases["0.10"])},
 		{Name: "upgrade", Parallel: 5, Artifacts: helm(kubectlPlugin, pluginImages, last, releases["0.8"])},

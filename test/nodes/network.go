@@ -4,6 +4,7 @@
 package nodes
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -116,6 +117,9 @@ func readRule(group string, resources ...string) rbacv1.PolicyRule {
 	return rbacv1.PolicyRule{APIGroups: []string{group}, Resources: resources, Verbs: []string{"list", "watch"}}
 }
 
+// proxyModeVariable names the mode of every kube-proxy, such as nftables.
+const proxyModeVariable = "TOMBOLO_E2E_PROXY_MODE"
+
 // StartKubeProxy lets the pods of a host with the bridge plugin reach Services. The host's Node must exist. args override the default
 // flags.
 func StartKubeProxy(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host, args ...string) (*testbed.Process, error) {
@@ -124,7 +128,7 @@ func StartKubeProxy(ctx context.Context, cluster *testbed.Cluster, host *testbed
 		return nil, err
 	}
 	cmd := host.Command(context.WithoutCancel(ctx), "kube-proxy",
-		"--kubeconfig="+kubeconfig, "--hostname-override="+host.Name(), "--proxy-mode=iptables",
+		"--kubeconfig="+kubeconfig, "--hostname-override="+host.Name(), "--proxy-mode="+cmp.Or(os.Getenv(proxyModeVariable), "iptables"),
 		// The size of the conntrack table is a setting of the whole machine.
 		"--conntrack-max-per-core=0", "--oom-score-adj=0", "--v=2")
 	cmd.Args = append(cmd.Args, args...)

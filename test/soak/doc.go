@@ -25,6 +25,9 @@
 // slow registry. None of its pods may begin to stop while its host's containerd lacks the next image (I20). Only a full disk and the
 // rollback excuse that, and at least one pod must have waited without either.
 //
+// Each client holds a connection to the echo of each target. One between a host and the cluster must outlast every fault, except the
+// rollback and a power loss at one of its ends.
+//
 // The type check lists the checks. A seed repeats the faults and their times, but not the scheduling of the processes, so a failure may
 // need several runs. A failure prints the seed, the timeline and the directory of the logs, which also has the containers' journal.
 //

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -153,6 +154,9 @@ func (r *run) signal(f fault, last func(target string)) error {
 	if handle.Signal(signal) != nil {
 		return errNoTarget
 	}
+	if f.kind == faultKill && slices.Contains([]role{roleNode, roleHost, roleGateway}, f.role) {
+		r.hazards.update(func(h *hazards) { h.kills = append(h.kills, time.Now()) })
+	}
 	last(p.name)
 	if err := handle.Signal(syscall.SIGCONT); !errors.Is(err, os.ErrProcessDone) {
 		return err
@@ -169,6 +173,7 @@ func (r *run) rollBackAndUpgrade(ctx context.Context) error {
 	r.report.logf("fault: helm rollback to the last release")
 	begin := time.Now()
 	defer r.shop.update(func(s *shopRecord) { s.rollback.from = begin })
+	r.hazards.update(func(h *hazards) { h.released.from = begin })
 	if err := r.release.rollBack(ctx); err != nil {
 		return err
 	}

@@ -33,6 +33,7 @@ const (
 	checkMachines    check = "no machine is left over"
 	checkWrites      check = "no acknowledged write is lost"
 	checkStreams     check = "no connection corrupts its bytes"
+	checkConnections check = "a connection outlives Tombolo's processes"
 	checkLeftovers   check = "no object is left over on a host"
 	checkGoroutines  check = "goroutines return to their level"
 	checkFiles       check = "file descriptors return to their level"
@@ -42,7 +43,7 @@ const (
 var allChecks = []check{
 	checkDeletion, checkOverlap, checkStop, checkPreStop, checkStatus, checkDelay, checkSecret, checkOwner, checkConvergence, checkDecision,
 	checkOthers, checkTraffic, checkMachines, checkWrites, checkStreams, checkLeftovers, checkGoroutines, checkFiles, checkHeap,
-	checkRelease,
+	checkRelease, checkConnections,
 }
 
 // A violation is one failure of a check.

@@ -57,6 +57,7 @@ type run struct {
 	// placement keeps the faults for which card.movesPods is true apart, even if one lasts longer than planned.
 	placement sync.Mutex
 	faults    atomic.Int64
+	hazards   hazardLog
 }
 
 // A baseline is the state after the warm-up.
@@ -84,6 +85,7 @@ func (r *run) execute(ctx context.Context) error {
 		background.Go(func() { every(ctx, pollInterval, r.superviseManagers) })
 		background.Go(func() { every(ctx, pollInterval, func() { r.observeImages(ctx) }) })
 		background.Go(func() { every(ctx, pollInterval, func() { r.observeRollback(ctx) }) })
+		background.Go(func() { every(ctx, pollInterval, func() { r.observeReleasedProcesses(ctx) }) })
 		err = r.runPhases(ctx)
 	}
 	if err != nil && ctx.Err() == nil {
@@ -122,7 +124,7 @@ func (r *run) runPhases(ctx context.Context) error {
 	}
 	r.report.logf("the faults have ended")
 	if r.checkConvergence(ctx) {
-		if err = r.finishWorkloads(ctx, begin); err == nil {
+		if err = errors.Join(r.checkConnections(begin), r.finishWorkloads(ctx, begin)); err == nil {
 			err = r.checkBaseline(ctx, base)
 		}
 	}

@@ -61,7 +61,7 @@ func (r *run) runSabotage(ctx context.Context, base baseline, begin time.Time) e
 		r.requireTraffic(ctx, "with a cut link")
 		err = r.checkPodStarts(ctx)
 	})
-	if err := errors.Join(err, cutErr, r.checkDatabase(ctx, begin), r.checkSecrecy(ctx)); err != nil {
+	if err := errors.Join(err, cutErr, r.checkDatabase(ctx, begin), r.checkSecrecy(ctx), r.checkConnections(begin)); err != nil {
 		return err
 	}
 	// The driver cannot delete the idle machine.

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -41,8 +42,12 @@ func (r *run) injectOnWorker(ctx context.Context, f fault, last func(target stri
 		begin = r.retried(func(ctx context.Context) error { return worker.Drain(ctx, "app.kubernetes.io/instance="+releaseName) })
 		end = r.retried(worker.Uncordon)
 	}
+	from := time.Now()
 	if err := begin(ctx); err != nil {
 		return err
+	}
+	if f.kind == faultWorkerPowerLoss && worker.Name() == nodes.Worker {
+		r.hazards.update(func(h *hazards) { h.workerLosses = append(h.workerLosses, period{from, time.Now()}) })
 	}
 	last(target)
 	if r.require(ctx, checkConvergence, func() error { return r.noNodePodsOn(ctx, worker) }) {

@@ -41,17 +41,24 @@ const holdScript = `cd /marks; name=%[1]s; address=%[2]s
 	released; kill $load
 	wait $up && wait $down && wait $load && grep -q ^verified $name-up && grep -q ^verified $name-down`
 
+// sqlScript reports the database's time in one session, and exits if that ends.
+const sqlScript = `until %[1]s/pg_isready -h %[2]s; do sleep 1; done
+	printf '%%s\n' 'select (extract(epoch from clock_timestamp()) * 1000)::bigint \watch 0.5' | %[1]s/psql -h %[2]s -U postgres -At > /marks/%[3]s`
+
 // holder is a pod that runs holdScript.
 type holder struct {
 	*v1.Pod
 	server string
 }
 
+// survival is a cluster whose ordinary pods run on the survivor.
 type survival struct {
-	*framework.Fixture
+	*testpool.TwoWorkers
 	pool    *testpool.HelmPool
 	hosts   []*framework.Fixture
 	holders []holder
+	// reports are the marks whose lines begin with the time at which their data was sent.
+	reports []string
 }
 
 // TestConnectionsOutliveTombolosProcesses holds connections from hosts to the cluster, from the cluster to a host, and between two hosts.
@@ -63,22 +70,21 @@ func TestConnectionsOutliveTombolosProcesses(t *testing.T) {
 		name    string
 		disrupt func()
 	}{
-		{"helm upgrade", func() {
-			s.pool.Set = append(s.pool.Set, "logLevel=3")
-			s.pool.Helm("upgrade", append(s.pool.Args(), "--wait", "--timeout", framework.HelmTimeout)...)
-			s.pool.Kubectl("rollout", "status", "statefulset/"+s.pool.Object)
-			for _, host := range s.hosts {
-				host.SwitchHostBinary(t, s.Env.Binary)
-			}
+		{"helm upgrade with the hosts' upgrades", func() {
+			s.helmUpgrade("image.tag=" + framework.NextImageVersion)
+			s.awaitHostVersion(framework.NextImageVersion)
 		}},
 		{"SIGKILL of the gateway", func() { s.kill(s.Namespace, "app.kubernetes.io/name=tombolo-gateway") }},
 		{"SIGKILL of the node pods", func() { s.kill(s.pool.Namespace, testpool.NodePodSelector) }},
-		{"node pods with new IPs", func() { s.pool.Kubectl("delete", "pods", "--selector", testpool.NodePodSelector) }},
 		{"SIGKILL of the host processes", func() {
 			for _, host := range s.hosts {
 				host.KillHostProcess(t)
 				framework.Must(t, host.RestartHostProcess(t.Context()))
 			}
+		}},
+		{"drain", func() {
+			framework.Must(t, s.Victim.Uncordon(t.Context()))
+			framework.Must(t, s.Survivor.Drain(t.Context(), testpool.NodePodSelector))
 		}},
 		{"outage", func() {
 			testnet.SetLinkCut(s.hosts[0], "-I")
@@ -98,7 +104,8 @@ func TestConnectionsOutliveTombolosProcesses(t *testing.T) {
 			case v1.PodSucceeded:
 				return nil
 			case v1.PodFailed:
-				t.Fatalf("pod %s has failed: %s", h.Name, s.Kubectl("logs", h.Name))
+				t.Errorf("pod %s has failed: %s", h.Name, s.Kubectl("logs", h.Name))
+				return nil
 			default:
 			}
 			return poll.ErrNotYet
@@ -111,13 +118,24 @@ func TestConnectionsOutliveTombolosProcesses(t *testing.T) {
 
 func startSurvival(t *testing.T) *survival {
 	t.Helper()
-	s := &survival{Fixture: testnet.StartCluster(t, testbed.Options{})}
+	postgres := testnet.RequirePostgres(t)
+	s := &survival{TwoWorkers: testpool.StartTwoWorkers(t)}
+	s.ImportImage(t, framework.NextTomboloImage)
+	s.VictimNode.ImportImage(t, framework.NextTomboloImage)
+	s.Kubectl("cordon", s.Victim.Name())
 	s.pool = testpool.InstallHelmPool(t, s.Node, "held")
-	s.pool.Set = []string{"profile=full", "pools[0].size=3", "pools[0].releaseAfter=1h", "gateway.namespace=" + s.Namespace}
-	s.pool.Helm("upgrade", append(s.pool.Args(), "--wait", "--timeout", framework.HelmTimeout)...)
+	s.pool.Set = nil
+	s.helmUpgrade("profile=full", "pools[0].size=3", "pools[0].releaseAfter=1h", "gateway.namespace="+s.Namespace,
+		"hostUpgrades.maxParallel=3", "hostUpgrades.soakTime=5s")
 	for i := range 3 {
-		s.hosts = append(s.hosts, joinHelmPool(s.Fixture, s.pool, fmt.Sprint("held-", i)))
+		node := s.pool.Boot(fmt.Sprint("held-", i))
+		framework.AllowUpgrades(t, node)
+		framework.Must(t, s.pool.Join(node))
+		s.hosts = append(s.hosts, &framework.Fixture{T: t, Node: node, Namespace: s.Namespace, MarkDir: s.MarkDir})
+		framework.AwaitHostVersion(s.Fixture, framework.ImageVersion, node.NodeName)
 	}
+	s.holdSQLSession(s.hosts[0], s.Fixture, postgres)
+	s.holdSQLSession(s.Fixture, s.hosts[0], postgres)
 	s.AwaitPodReady(s.CreatePod(testnet.BackendPod(s.hosts[0], "on-host", testnet.InGroups("on-host"))))
 	testnet.CreateService(s.Fixture, "on-host", "on-host")
 	hold := func(from *framework.Fixture, service, server string, paused int) {
@@ -126,6 +144,7 @@ func startSurvival(t *testing.T) *survival {
 		pod := from.NewPod(name, fmt.Sprintf(holdScript, name, address, paused), framework.TolerateAllTaints)
 		pod.Spec.RestartPolicy = v1.RestartPolicyNever
 		s.holders = append(s.holders, holder{s.CreatePod(pod), server})
+		s.reports = append(s.reports, name+"-up", name+"-down")
 	}
 	for _, host := range s.hosts {
 		hold(host, "single", "remote-0", pausedDownloads)
@@ -139,34 +158,61 @@ func startSurvival(t *testing.T) *survival {
 	return s
 }
 
-// awaitTraffic waits until each transfer has delivered a chunk that was sent from now on, and each UDP session has had another response.
-func (s *survival) awaitTraffic(after string) {
+func (s *survival) helmUpgrade(set ...string) {
 	s.Helper()
-	now := time.Now().UnixMilli()
-	for _, h := range s.holders {
-		responses := func() int { return strings.Count(s.ReadMark(h.Name+"-udp"), h.server) }
-		before := responses()
-		poll.Eventually(s.T, recoveryTimeout, "the traffic of pod "+h.Name+" after "+after, func() error {
-			for _, transfer := range []string{"-up", "-down"} {
-				lines := strings.Split(s.ReadMark(h.Name+transfer), "\n")
-				last := lines[max(len(lines)-2, 0)]
-				sentAt, _, _ := strings.Cut(last, " ")
-				if sent, _ := strconv.ParseInt(sentAt, 10, 64); sent < now {
-					return fmt.Errorf("the last report of transfer %s is %q", transfer, last)
-				}
-			}
-			if responses() <= before+1 { // one may have been on its way
-				return poll.ErrNotYet
-			}
-			return nil
-		})
+	s.pool.Set = append(s.pool.Set, set...)
+	s.pool.Helm("upgrade", append(s.pool.Args(), "--wait", "--timeout", framework.HelmTimeout)...)
+}
+
+func (s *survival) awaitHostVersion(version string) {
+	s.Helper()
+	for _, host := range s.hosts {
+		framework.AwaitHostVersion(s.Fixture, version, host.NodeName)
 	}
 }
 
-// kill sends SIGKILL to the first container of some pods on the ordinary node.
+func (s *survival) holdSQLSession(client, server *framework.Fixture, bin string) {
+	s.Helper()
+	db, name := "db-"+server.NodeName, "sql-"+client.NodeName
+	testnet.StartPostgres(server, db, bin)
+	pod := client.NewPod(name, fmt.Sprintf(sqlScript, bin, db, name), framework.TolerateAllTaints, testnet.WithMachineBinaries)
+	pod.Spec.RestartPolicy = v1.RestartPolicyNever
+	s.CreatePod(pod)
+	s.reports = append(s.reports, name)
+}
+
+// awaitTraffic waits until each TCP connection has delivered data that was sent from now on, and each UDP session has had another response.
+func (s *survival) awaitTraffic(after string) {
+	s.Helper()
+	now := time.Now().UnixMilli()
+	responses := func(h holder) int { return strings.Count(s.ReadMark(h.Name+"-udp"), h.server) }
+	before := map[holder]int{}
+	for _, h := range s.holders {
+		before[h] = responses(h)
+	}
+	poll.Eventually(s.T, recoveryTimeout, "the traffic after "+after, func() error {
+		for _, mark := range s.reports {
+			lines := strings.Split(s.ReadMark(mark), "\n")
+			last := lines[max(len(lines)-2, 0)]
+			sentAt, _, _ := strings.Cut(last, " ")
+			if sent, _ := strconv.ParseInt(sentAt, 10, 64); sent < now {
+				return fmt.Errorf("the last report in %s is %q", mark, last)
+			}
+		}
+		for _, h := range s.holders {
+			if responses(h) <= before[h]+1 { // one may have been on its way
+				return fmt.Errorf("the UDP session of pod %s has no response", h.Name)
+			}
+		}
+		return nil
+	})
+}
+
+// kill sends SIGKILL to the first container of some pods on the survivor.
 func (s *survival) kill(namespace, selector string) {
 	s.Helper()
-	pods, err := s.Client().CoreV1().Pods(namespace).List(s.Context(), metav1.ListOptions{LabelSelector: selector})
+	options := metav1.ListOptions{LabelSelector: selector, FieldSelector: "spec.nodeName=" + s.Survivor.Name()}
+	pods, err := s.Client().CoreV1().Pods(namespace).List(s.Context(), options)
 	framework.Must(s.T, err)
 	if len(pods.Items) == 0 {
 		s.Fatalf("no pod has the labels %s", selector)

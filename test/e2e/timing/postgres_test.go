@@ -4,21 +4,14 @@
 package timing
 
 import (
-	"errors"
-	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
-	v1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/intstr"
-
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testnet"
 	"github.com/tombolo-dev/tombolo/test/poll"
-	"github.com/tombolo-dev/tombolo/test/prereq"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -26,43 +19,12 @@ import (
 // 3 s with a margin for a loaded machine, and less than the 5 s that a lost DNS query costs.
 const reconnectLimit = 4 * time.Second
 
-// withMachineBinaries gives a pod this machine's binaries and their libraries.
-func withMachineBinaries(p *v1.Pod) {
-	for _, dir := range []string{"usr", "lib", "lib64"} {
-		if _, err := os.Stat("/" + dir); err == nil {
-			p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: dir, HostPath: &v1.HostPathVolumeSource{Path: "/" + dir}})
-			p.Spec.Containers[0].VolumeMounts = append(p.Spec.Containers[0].VolumeMounts, v1.VolumeMount{Name: dir, MountPath: "/" + dir, ReadOnly: true})
-		}
-	}
-}
-
-// requirePostgres returns the directory of this machine's PostgreSQL binaries.
-func requirePostgres(t *testing.T) string {
-	t.Helper()
-	servers, _ := filepath.Glob("/usr/lib/postgresql/*/bin/postgres")
-	if len(servers) == 0 {
-		prereq.Missing(t, errors.New("PostgreSQL is not installed: install Debian's package postgresql"))
-	}
-	return filepath.Dir(servers[0])
-}
-
-// startPostgres runs PostgreSQL behind the Service "db", and returns its pod without waiting for it.
-func startPostgres(cluster *framework.Fixture, bin string) *v1.Pod {
-	cluster.Helper()
-	db := cluster.CreatePod(cluster.NewPod("db", bin+`/initdb --no-sync -U postgres -A trust /tmp/db && echo "host all all all trust" >>/tmp/db/pg_hba.conf &&
-		exec `+bin+`/postgres -D /tmp/db -h '*' -k /tmp`, framework.TolerateAllTaints, testnet.InGroups("db"), withMachineBinaries, func(p *v1.Pod) {
-		p.Spec.SecurityContext = &v1.PodSecurityContext{RunAsUser: new(int64(65534))}
-	}))
-	testnet.CreateService(cluster, "db", "db", func(s *v1.ServiceSpec) { s.Ports = []v1.ServicePort{{Port: 5432, TargetPort: intstr.FromInt32(5432)}} })
-	return db
-}
-
 // TestPostgresClientReconnectsAfterHostRestart runs psql, and so glibc's resolver, against PostgreSQL on a kubelet node.
 func TestPostgresClientReconnectsAfterHostRestart(t *testing.T) {
 	testbed.Long(t)
-	bin := requirePostgres(t)
+	bin := testnet.RequirePostgres(t)
 	cluster := testnet.StartCluster(t, testbed.Options{})
-	startPostgres(cluster, bin)
+	testnet.StartPostgres(cluster, "db", bin)
 	f := testnet.CreateIsolatedHost(t, cluster, "edge", func(node *framework.Node) { node.Bare = true })
 	testnet.RunNode(f)
 	framework.Must(t, f.AwaitNodeReady(t.Context()))
@@ -70,7 +32,7 @@ func TestPostgresClientReconnectsAfterHostRestart(t *testing.T) {
 		printf '%s\n' 'select (extract(epoch from clock_timestamp()) * 1000)::bigint from pg_sleep(0.2) \watch 0.01' |
 			`+bin+`/psql -h db -U postgres -At >>/marks/answers 2>>/marks/errors
 		echo "psql exited at $(date +%T.%N)" >>/marks/errors; sleep 0.1
-	done`, withMachineBinaries))
+	done`, testnet.WithMachineBinaries))
 	f.AwaitMarkLines("answers", 2)
 
 	for i, kill := range []bool{false, true, false, true} {

@@ -69,9 +69,9 @@ func TestConnectionsSurviveTransportReplacement(t *testing.T) {
 
 func startResumeTest(t *testing.T) *resumeTest {
 	t.Helper()
-	r := &resumeTest{postgres: requirePostgres(t), insideAddress: netip.MustParseAddr(testbed.InsideAddress)}
+	r := &resumeTest{postgres: testnet.RequirePostgres(t), insideAddress: netip.MustParseAddr(testbed.InsideAddress)}
 	r.cluster = testnet.StartCluster(t, testbed.Options{})
-	r.db = startPostgres(r.cluster, r.postgres)
+	r.db = testnet.StartPostgres(r.cluster, "db", r.postgres)
 	env := r.cluster.Env
 	var err error
 	r.pool, err = fleet.Start(t.Context(), env.Cluster, fleet.Options{Binary: env.Binary, Size: 3, ReleaseAfter: time.Hour})
@@ -94,7 +94,7 @@ func startResumeTest(t *testing.T) *resumeTest {
 	r.PutMark("queries")
 	r.PutMark("answers")
 	r.client = r.CreatePod(r.NewPod("psql", fmt.Sprintf(`until %[1]s/pg_isready -q -h db; do sleep 0.2; done
-		tail -n +1 -f /marks/queries | %[1]s/psql -h db -U postgres -At >>/marks/answers 2>&1`, r.postgres), framework.TolerateAllTaints, withMachineBinaries))
+		tail -n +1 -f /marks/queries | %[1]s/psql -h db -U postgres -At >>/marks/answers 2>&1`, r.postgres), framework.TolerateAllTaints, testnet.WithMachineBinaries))
 	return r
 }
 

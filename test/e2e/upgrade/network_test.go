@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"net/netip"
 	"os"
+	"path/filepath"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testnet"
 	"github.com/tombolo-dev/tombolo/test/testbed"
@@ -78,6 +80,7 @@ func testNetworkUpgrade(t *testing.T, cluster *framework.Fixture, current string
 		{"current gateway", gateway, current},
 		{"current ssh node and host", m.SSHNode.SwitchNodeBinary, current},
 		{"host rolled back", m.NATNode.SwitchHostBinary, old},
+		{"failed trial", func(t *testing.T, binary string) { failTrial(m.FixtureOn(m.NATNode).Subtest(t), binary) }, old},
 		{"node rolled back", m.NATNode.SwitchNodeBinary, old},
 		{"gateway killed and rolled back", func(t *testing.T, binary string) {
 			framework.Must(t, (*m.Gateway).Kill())
@@ -90,6 +93,17 @@ func testNetworkUpgrade(t *testing.T, cluster *framework.Fixture, current string
 			return
 		}
 	}
+}
+
+// failTrial lets the node upgrade a host that runs binary. The host returns to it, because the trial ends before a node confirms anything.
+func failTrial(f *framework.Fixture, binary string) {
+	f.Helper()
+	upgradable := filepath.Join(f.Host.Dir(), "bin", "tombolo")
+	_, err := f.Host.Exec(f.Context(), "install", "-D", binary, upgradable)
+	framework.Must(f.T, err)
+	f.HostArgs = append(f.HostArgs, "--allow-upgrades", "--upgrade-timeout=8s")
+	f.SwitchHostBinary(f.T, upgradable)
+	framework.AwaitUpgradeState(f, f.NodeName, upgrade.Failed, "did not confirm the new binary")
 }
 
 func startNetworkUpgrade(m *testnet.Mesh) *networkUpgrade {

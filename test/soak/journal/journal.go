@@ -37,6 +37,9 @@ const (
 	Written Kind = "written" // the database acknowledged the key Subject
 	Echoed  Kind = "echoed"  // Count bytes of a connection to Subject returned intact
 	Corrupt Kind = "corrupt" // a connection to Subject returned other bytes
+
+	Connected Kind = "connected" // the client opened its connection to Subject
+	Broken    Kind = "broken"    // that connection ended
 )
 
 // CorruptFile is the name of a file in the directory. While it exists, servers corrupt their echo.

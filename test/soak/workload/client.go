@@ -104,11 +104,14 @@ func post(url string, keys *keyRange) ([]byte, error) {
 // stream sends pseudorandom bytes to a target's echo, and verifies them until the connection fails. It sets no deadline, so a connection
 // that hangs without a reset keeps the run from converging.
 func stream(target string) error {
-	conn, err := net.DialTimeout("tcp", serviceAddress(target, echoPort), requestTimeout)
+	dialer := net.Dialer{Timeout: requestTimeout, KeepAlive: noKeepAlive}
+	conn, err := dialer.Dial("tcp", serviceAddress(target, echoPort))
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
+	record(journal.Connected, target, 0)
+	defer record(journal.Broken, target, 0)
 	var seed [32]byte
 	rand.Read(seed[:]) // never fails
 	go func() {

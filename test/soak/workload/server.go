@@ -4,6 +4,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"net/http"
@@ -18,6 +19,8 @@ const (
 	httpPort     = 8080
 	echoPort     = 9000
 	databasePort = 2379
+	// noKeepAlive lets a connection to the echo outlast successive faults.
+	noKeepAlive = -1
 )
 
 func startServers() {
@@ -27,7 +30,7 @@ func startServers() {
 		ReadHeaderTimeout: time.Minute,
 	}
 	go func() { must(web.ListenAndServe()) }()
-	listener, err := net.Listen("tcp", fmt.Sprint(":", echoPort))
+	listener, err := (&net.ListenConfig{KeepAlive: noKeepAlive}).Listen(context.Background(), "tcp", fmt.Sprint(":", echoPort))
 	must(err)
 	go func() {
 		for {

@@ -300,6 +300,32 @@ func TestClusterCannotTakeOverAConnectionToTheLAN(t *testing.T) {
 	requireLAN()
 }
 
+// The router's entry outlasts a UDP flow. The cluster sends a late reply as a new session.
+func TestLateUDPReplyPassesTheEntryOfItsFlow(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	m, a, _, _ := startWithRemoteBackends(t)
+	conn, err := a.dial("udp", farService)
+	must(t, err)
+	_, err = conn.Write([]byte("?"))
+	must(t, err)
+	buffer := make([]byte, 100)
+	_, err = conn.Read(buffer)
+	must(t, err)
+	offer := &tunnel.PacketOffer{Bind: func(*tunnel.Session) func(networkpb.Reason) { return func(networkpb.Reason) {} }}
+	flow, err := m.tunnels.Open(tunnel.Target{
+		Protocol: networkpb.Protocol_PROTOCOL_UDP, Source: netip.MustParseAddrPort(farService),
+		Destination: conn.LocalAddr().(*net.UDPAddr).AddrPort(), Packets: offer,
+	})
+	must(t, err)
+	defer flow.Close()
+	flow.Offer([]byte("late"))
+	if n, err := conn.Read(buffer); string(buffer[:n]) != "late" {
+		t.Errorf("got %q and %v, want the late reply", buffer[:n], err)
+	}
+}
+
 func TestClusterCannotTakeOverAFlow(t *testing.T) {
 	if !isolate(t) {
 		return
