@@ -86,13 +86,17 @@ func pause(ctx context.Context, address string, downloads int) error {
 	if err != nil {
 		return err
 	}
-	var paused []*net.TCPConn
-	for range downloads {
-		conn, err := open(address, dialTimeout, request{Operation: opSendLean, Size: math.MaxInt64})
-		if err != nil {
+	paused := make([]*net.TCPConn, downloads)
+	var group errgroup.Group
+	group.SetLimit(parallelDials)
+	for i := range paused {
+		group.Go(func() (err error) {
+			paused[i], err = open(address, dialTimeout, request{Operation: opSendLean, Size: math.MaxInt64})
 			return err
-		}
-		paused = append(paused, conn)
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return err
 	}
 	fmt.Println("loaded")
 	<-ctx.Done()
