@@ -126,7 +126,7 @@ func startSurvival(t *testing.T) *survival {
 	s.pool = testpool.InstallHelmPool(t, s.Node, "held")
 	s.pool.Set = nil
 	s.helmUpgrade("profile=full", "pools[0].size=3", "pools[0].releaseAfter=1h", "gateway.namespace="+s.Namespace,
-		"hostUpgrades.maxParallel=3", "hostUpgrades.soakTime=5s")
+		"hostUpgrades.maxParallel=3", "hostUpgrades.soakTime=5s", "nodeSelector=null")
 	for i := range 3 {
 		node := s.pool.Boot(fmt.Sprint("held-", i))
 		framework.AllowUpgrades(t, node)
