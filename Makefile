@@ -124,6 +124,7 @@ test-full: HISTORIES := 10000
 test-full: verify lint compat unit histories fuzz e2e-smoke e2e-quick e2e e2e-vm e2e-addons e2e-cilium e2e-kind soak drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
 	$(WITH_PARTS) go run ./test/conformance -group network
 	$(WITH_PARTS) go run ./test/conformance -group network -site
+	PATH="$$($(PARTS) -mixed bin):$$PATH" go run ./test/conformance -group network -cilium
 	$(WITH_PARTS) go run ./test/conformance -group extended
 	$(WITH_PARTS) go run ./test/conformance -group dra
 	$(WITH_PARTS) go run ./test/conformance -group csi

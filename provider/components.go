@@ -10,6 +10,7 @@ import (
 	imagemirrornode "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/node"
 	konnectivitynode "github.com/tombolo-dev/tombolo/internal/feature/konnectivity/node"
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	otherpolicynode "github.com/tombolo-dev/tombolo/internal/feature/network/otherpolicy/node"
 	openshiftnode "github.com/tombolo-dev/tombolo/internal/feature/openshift/node"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/announce"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/draingate"
@@ -36,6 +37,7 @@ func (o *Options) components(clients *clients, conn *hostconn.Connection) ([]com
 	return slices.DeleteFunc([]component.Component{
 		networknode.Component(network, o.Offline.Enabled),
 		konnectivitynode.Component,
+		otherpolicynode.Component(network.Mode != "" && network.NetworkPolicy && !o.Network.IgnoreOtherNetworkPolicies),
 		openshiftnode.Component,
 		imagemirrornode.Component(imagemirrornode.Settings(o.Images)),
 		shutdownnode.Component(o.ShutdownGracePeriods),

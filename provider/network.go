@@ -35,6 +35,8 @@ type Network struct {
 	// NetworkPolicies apply on the built-in pod network unless IgnoreNetworkPolicy is set. NetworkPolicy also applies them to the traffic
 	// that the node relays for a host with its own CNI.
 	NetworkPolicy, IgnoreNetworkPolicy bool
+	// These settings correspond to --ignore-other-network-policies and --host-on-cluster-network.
+	IgnoreOtherNetworkPolicies, HostOnClusterNetwork bool
 	// DirectEndpoints corresponds to --direct-endpoints.
 	DirectEndpoints bool
 	// PreserveSourceIP corresponds to --preserve-source-ip. It has no effect without Gateway and the peer port.
@@ -68,7 +70,8 @@ func (n *Network) settings() (s netconfig.Settings, err error) {
 		PodToPod: n.PodToPod, HostRoutes: n.HostRoutes, NodePorts: n.NodePorts, SharedWatch: n.SharedWatch,
 		NetworkPolicy: !n.IgnoreNetworkPolicy, BuiltInPolicyOnly: !n.NetworkPolicy,
 		HostInbound: n.HostInbound, HostNodePorts: n.HostNodePorts, DirectEndpoints: n.DirectEndpoints,
-		PreserveSourceIP: n.PreserveSourceIP && n.Gateway.Name != "" && n.PeerPort >= 0,
+		HostOnClusterNetwork: n.HostOnClusterNetwork,
+		PreserveSourceIP:     n.PreserveSourceIP && n.Gateway.Name != "" && n.PeerPort >= 0,
 	}
 	if s.Mode, err = netconfig.ParseMode(n.Mode); err != nil {
 		return s, fmt.Errorf("provider options: Network.Mode %q: %w", n.Mode, err)

@@ -123,7 +123,7 @@ cluster:
   # Follows `profile`.
   enforceNetworkPolicy: null
   # -- Accept that Calico's, Cilium's and the Admin network policies do not apply to pods on the hosts. Otherwise, `helm install` fails if
-  # the cluster has one.
+  # the cluster has one, and a new workload that one may select does not start on a host.
   ignoreOtherNetworkPolicies: false
   # -- Give `hostNetwork` pods, and so every process on the hosts, the cluster network. A host policy must allow it.
   # Follows `profile`.

@@ -86,6 +86,8 @@ The Helm chart runs this command for each pool that sets autoscale. One process 
 			"take over the Node's name")
 	fs.BoolVar(&o.OverrideTolerations, "override-tolerations", false,
 		"delete a machine whose host has been disconnected for the pool's --pool-release-after even if its running pods tolerate the outage")
+	fs.BoolVar(&o.IgnoreOtherPolicies, "ignore-other-network-policies", false, "also create machines for the pods that a Calico, "+
+		"Cilium or Admin network policy may select; set this if the pool's nodes start such pods")
 	fs.Int32Var(&o.PriorityCutoff, "priority-cutoff", decide.DefaultPriorityCutoff, "minimum pod priority that the autoscaler "+
 		"considers; it neither creates nor keeps a machine for pods with a lower priority")
 	fs.DurationVar(&o.ScaleUpDelay, "scale-up-delay", 10*time.Second, "how long a pod must be unschedulable before the autoscaler creates "+

@@ -33,11 +33,13 @@ var nodeFlagGroups = []flagGroup{
 		"address", "port", "tls-cert-file", "tls-private-key-file", "rotate-server-certificates", "serving-signer-name", "client-ca-file",
 		"client-ca-from-cluster",
 	}},
-	{"Pod network and DNS", []string{"pod-network-pool", "pod-cidr", "network-policy", "cluster-dns", "cluster-domain", "resolv-conf"}},
+	{"Pod network and DNS", []string{
+		"pod-network-pool", "pod-cidr", "network-policy", "ignore-other-network-policies", "cluster-dns", "cluster-domain", "resolv-conf",
+	}},
 	{"Cluster network", []string{
 		"cluster-network", "pod-to-pod", "direct-endpoints", "egress-cidrs",
 		"host-network-routes", "site-cidr", "peer-port", "gateway-service-account", "preserve-source-ip", "shared-watch-secret",
-		"expose", "node-ports", "host-node-ports", "host-network-inbound",
+		"expose", "node-ports", "host-node-ports", "host-network-inbound", "host-on-cluster-network",
 	}},
 	{"Image", []string{
 		"max-parallel-pulls", "images-via-cluster", "images-credentials-file", "images-ca-file", "images-pause-repositories",

@@ -60,6 +60,10 @@ func (o *networkOptions) addFlags(fs *pflag.FlagSet, n *provider.Network) {
 		"then watches all pods, namespaces and policies. An explicit true also filters the traffic that it relays for a host with its own CNI")
 	o.policyFlag = fs.Lookup("network-policy")
 	o.policyFlag.Annotations = map[string][]string{settings.DiffersIfSet: nil}
+	fs.BoolVar(&n.IgnoreOtherNetworkPolicies, "ignore-other-network-policies", false, "start the pods that a Calico, Cilium or Admin "+
+		"network policy may select, although the host does not enforce such policies")
+	fs.BoolVar(&n.HostOnClusterNetwork, "host-on-cluster-network", false, "declare that the host is attached to the network of the "+
+		"cluster's pods, such as their VPC subnet. Otherwise, DNS omits the addresses of the cluster's pods that lie in the host's subnets")
 	fs.BoolVar(&n.HostRoutes, "host-network-routes", false, "let hostNetwork pods, and therefore every process on the host, reach "+
 		"Services, pod IPs and cluster DNS. If the host has a HostPolicy, the policy must set allow.network.hostRoutes")
 	fs.BoolVar(&n.HostInbound, "host-network-inbound", false, "let the cluster reach the ports that hostNetwork pods declare; "+

@@ -118,6 +118,8 @@ type Network struct {
 	ReplacesHostIPs func() bool
 	// Policy is set if NetworkPolicies are enforced.
 	Policy bool
+	// BuiltIn reports whether the host has the built-in pod network, and whether that is known yet.
+	BuiltIn func() (yes, known bool)
 	// Starting returns an error until the process passes its pods' traffic, or a connected host has delayed that for too long.
 	Starting func() error
 	// Report returns the state for kubectl tombolo status, or nil while that is unknown.

@@ -34,6 +34,7 @@ type runner struct {
 	baseline  bool
 	bridge    bool
 	site      bool
+	cilium    bool
 	gates     []string // feature gates that are enabled in the cluster
 }
 
@@ -54,6 +55,7 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	flags.BoolVar(&r.baseline, "baseline", false, "with the groups dra and csi, run only the kubelet, and cache its results")
 	flags.BoolVar(&r.bridge, "bridge", false, "run Tombolo with the bridge CNI plugin, like the kubelet, instead of its built-in pod network")
 	flags.BoolVar(&r.site, "site", false, "with the group network, put the two hosts into one site, and fail unless they exchange traffic directly")
+	flags.BoolVar(&r.cilium, "cilium", false, "with the group network, run Cilium on the ordinary nodes; needs the parts of make e2e-cilium")
 	flags.IntVar(&r.processes, "procs", 0, "number of tests that run at once; 0 means 6, or 10 with -quick and the groups extended, dra and csi, whose tests mostly wait")
 	flags.IntVar(&r.runs, "runs", 1, "number of runs with Tombolo; a test passes if it passes in each")
 	flags.StringVar(&r.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
@@ -109,8 +111,8 @@ func (r *runner) checkGroup(group string, kind nodes.Kind, gates string) error {
 		return fmt.Errorf("-group %q: must be node, storage, all, network, extended, dra or csi", group)
 	case twoHosts && (!r.supportsPair(kind) || gates != ""):
 		return fmt.Errorf("-group %s cannot be combined with -link unix, -bridge or -gates", group)
-	case r.site && group != "network":
-		return errors.New("-site requires -group network")
+	case (r.site || r.cilium) && group != "network":
+		return errors.New("-site and -cilium require -group network")
 	case plugins && gates != "":
 		return fmt.Errorf("-group %s cannot be combined with -gates", group)
 	}

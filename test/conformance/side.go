@@ -58,7 +58,9 @@ func (r *runner) run(ctx context.Context, kind nodes.Kind, s selection) (results
 	case s.pool:
 		err = nodes.StartPool(ctx, cluster, r.tombolo, registry.url)
 	case s.pair:
-		err = nodes.StartPair(ctx, cluster, nodes.PairOptions{Kind: kind, Binary: r.tombolo, Registry: registry.url, Plugins: s.plugins, Site: r.site})
+		err = nodes.StartPair(ctx, cluster, nodes.PairOptions{
+			Kind: kind, Binary: r.tombolo, Registry: registry.url, Plugins: s.plugins, Site: r.site, Cilium: r.cilium && kind != nodes.Kubelet,
+		})
 	default:
 		node, err = r.startNode(ctx, cluster, hostName, kind, registry.url, s.plugins)
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// A CiliumMode is a configuration of Cilium. Each one uses VXLAN between the nodes.
+// A CiliumMode is a configuration of Cilium.
 type CiliumMode string
 
 // The modes.
@@ -25,6 +25,8 @@ const (
 	CiliumDefault CiliumMode = "default"
 	// CiliumWithoutKubeProxy has kubeProxyReplacement and bpf.masquerade.
 	CiliumWithoutKubeProxy CiliumMode = "without-kube-proxy"
+	// CiliumNative also routes between the nodes without VXLAN, and has the manual's values for outside clients.
+	CiliumNative CiliumMode = "native"
 )
 
 // ciliumTimeout allows for the compilation of the agent's BPF programs on a busy machine.
@@ -143,7 +145,7 @@ func (c cilium) startNode(ctx context.Context, host *testbed.Host, operator *tes
 	if err != nil {
 		return nil, err
 	}
-	if c.mode == CiliumWithoutKubeProxy {
+	if c.mode != CiliumDefault {
 		return n, nil
 	}
 	proxy, err := StartKubeProxy(ctx, c.cluster, host)

@@ -8,6 +8,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -52,9 +53,20 @@ func (c cilium) values(hosts []*testbed.Host) ([]string, error) {
 		return values, nil
 	case CiliumWithoutKubeProxy:
 		return append(values, "kubeProxyReplacement=true", "bpf.masquerade=true"), nil
+	case CiliumNative:
+		return append(values, "kubeProxyReplacement=true", "bpf.masquerade=true", "devices={eth0,tombolo-gw}", "routingMode=native",
+			"autoDirectNodeRoutes=true", "ipv4NativeRoutingCIDR="+covering(hosts[0].PodCIDR(), hosts[1].PodCIDR()).String()), nil
 	default:
-		return nil, fmt.Errorf("mode %q is neither %s nor %s", c.mode, CiliumDefault, CiliumWithoutKubeProxy)
+		return nil, fmt.Errorf("mode %q: must be %s, %s or %s", c.mode, CiliumDefault, CiliumWithoutKubeProxy, CiliumNative)
 	}
+}
+
+// covering returns the smallest CIDR that contains both.
+func covering(a, b netip.Prefix) netip.Prefix {
+	for !a.Contains(b.Addr()) {
+		a = netip.PrefixFrom(a.Addr(), a.Bits()-1).Masked()
+	}
+	return a
 }
 
 // applyChart creates the chart's objects except for its workloads, and writes the configuration that their pods would mount.

@@ -52,6 +52,8 @@ type PairOptions struct {
 	Plugins []string
 	// Site puts Tombolo's two hosts into one site; see [DirectConnections].
 	Site bool
+	// Cilium gives the cluster the ordinary nodes of [StartCilium], in its default mode.
+	Cilium bool
 }
 
 // StartPair starts the cluster network and the nodes node-1 and node-2, whose pods can reach every pod and Service. It cordons
@@ -64,10 +66,16 @@ func StartPair(ctx context.Context, cluster *testbed.Cluster, o PairOptions) err
 	}
 	hosts := make([]*testbed.Host, 2)
 	var group errgroup.Group
-	group.Go(func() error {
-		_, err := startWorker(ctx, cluster, testbed.HostOptions{Internet: true, WithoutImages: true})
-		return err
-	})
+	if o.Cilium { // the pod CIDRs of its nodes must be adjacent
+		if _, err := StartCilium(ctx, cluster, CiliumDefault); err != nil {
+			return err
+		}
+	} else {
+		group.Go(func() error {
+			_, err := startWorker(ctx, cluster, testbed.HostOptions{Internet: true, WithoutImages: true})
+			return err
+		})
+	}
 	for i := range hosts {
 		group.Go(func() (err error) {
 			remote := o.Kind != Kubelet
@@ -83,7 +91,7 @@ func StartPair(ctx context.Context, cluster *testbed.Cluster, o PairOptions) err
 		return err
 	}
 	worker := cluster.Host(Worker)
-	if _, err := cluster.Kubectl(ctx, "cordon", Worker); err != nil {
+	if _, err := cluster.Kubectl(ctx, "cordon", "--selector=kubernetes.io/hostname"); err != nil {
 		return err
 	}
 	if err := routeServices(ctx, cluster, worker); err != nil {

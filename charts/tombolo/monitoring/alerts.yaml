@@ -136,6 +136,13 @@ groups:
 
   - name: tombolo-security
     rules:
+      - alert: TomboloNetworkPolicyNotEnforced
+        expr: |
+          max by (node) (tombolo_network_unenforced_policy_pods * on (job, instance, pod) group_left (node) kubelet_node_name) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Pods run on a host that does not enforce their network policies.
+          description: A Calico, Cilium or Admin policy may select {{ $value }} pods on node {{ $labels.node }}. Their event NetworkPolicyNotEnforced has the remedy.
       - alert: TomboloClientCertificateExpiring
         expr: |
           min by (node) (

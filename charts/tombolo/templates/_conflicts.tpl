@@ -26,7 +26,7 @@
 {{- if and $sameName (eq (get $annotations "meta.helm.sh/release-namespace") .root.Release.Namespace) }}true{{ end -}}
 {{- end -}}
 
-{{/* The kinds of network policies that the nodes do not enforce, by API version. kubectl tombolo status has a copy. */}}
+{{/* The kinds of network policies that the nodes do not enforce, by API version. Package otherpolicy has a copy. */}}
 {{- define "tombolo.otherPolicyKinds" -}}
 crd.projectcalico.org/v1: [NetworkPolicy, GlobalNetworkPolicy]
 projectcalico.org/v3: [NetworkPolicy, GlobalNetworkPolicy]
@@ -35,10 +35,29 @@ policy.networking.k8s.io/v1alpha1: [AdminNetworkPolicy, BaselineAdminNetworkPoli
 policy.networking.k8s.io/v1alpha2: [ClusterNetworkPolicy]
 {{- end -}}
 
+{{/* "true" if a pod waits on a host while such a policy may select it. */}}
+{{- define "tombolo.holdsForOtherPolicies" -}}
+{{- $enforces := and (include "tombolo.switches" . | fromYaml).enforceNetworkPolicy (include "tombolo.podPool" .) -}}
+{{- if and $enforces (not .Values.cluster.ignoreOtherNetworkPolicies) }}true{{ end -}}
+{{- end -}}
+
+{{/* The RBAC rules for that. */}}
+{{- define "tombolo.otherPolicyRules" -}}
+# Only the names of these policies are used.
+- apiGroups: [crd.projectcalico.org, projectcalico.org]
+  resources: [networkpolicies, globalnetworkpolicies]
+  verbs: [list, watch]
+- apiGroups: [cilium.io]
+  resources: [ciliumnetworkpolicies, ciliumclusterwidenetworkpolicies]
+  verbs: [list, watch]
+- apiGroups: [policy.networking.k8s.io]
+  resources: [adminnetworkpolicies, baselineadminnetworkpolicies, clusternetworkpolicies]
+  verbs: [list, watch]
+{{- end -}}
+
 {{/* Checks that the cluster has no such policy. An upgrade is exempt, so that a later policy cannot block a fix. */}}
 {{- define "tombolo.checkOtherPolicies" -}}
-{{- $enforces := and (include "tombolo.switches" . | fromYaml).enforceNetworkPolicy (include "tombolo.podPool" .) -}}
-{{- if and .Release.IsInstall $enforces (not .Values.cluster.ignoreOtherNetworkPolicies) -}}
+{{- if and .Release.IsInstall (include "tombolo.holdsForOtherPolicies" .) -}}
 {{- $found := list -}}
 {{- range $version, $kinds := include "tombolo.otherPolicyKinds" . | fromYaml -}}
 {{- range $kinds -}}

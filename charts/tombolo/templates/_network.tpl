@@ -56,6 +56,7 @@
 {{- if or $relays (not $switches.enforceNetworkPolicy) -}}
 {{- $_ := set $env "TOMBOLO_NETWORK_POLICY" (toString $switches.enforceNetworkPolicy) -}}
 {{- end -}}
+{{- if $cluster.ignoreOtherNetworkPolicies }}{{ $_ := set $env "TOMBOLO_IGNORE_OTHER_NETWORK_POLICIES" "true" }}{{ end -}}
 {{- toYaml (dict "relays" $relays "peers" $peers "nodePorts" $nodePorts "env" $env) -}}
 {{- end -}}
 

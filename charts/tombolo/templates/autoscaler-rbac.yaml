@@ -59,6 +59,9 @@ rules:
     resources: [replicationcontrollers]
     verbs: [list, watch]
   {{- end }}
+  {{- if include "tombolo.holdsForOtherPolicies" $ }}
+  {{- include "tombolo.otherPolicyRules" $ | nindent 2 }}
+  {{- end }}
   # The UID of this namespace keeps the machines of two clusters apart.
   - apiGroups: [""]
     resources: [namespaces]

@@ -144,6 +144,9 @@ spec:
             {{- if .releaseAfter }}
             - --override-tolerations
             {{- end }}
+            {{- if not (include "tombolo.holdsForOtherPolicies" $) }}
+            - --ignore-other-network-policies
+            {{- end }}
             {{- if hasKey .autoscale "priorityCutoff" }}
             - --priority-cutoff={{ int .autoscale.priorityCutoff }}
             {{- end }}

@@ -54,6 +54,20 @@ spec:
           t.?key.orValue('') in ['', wanted.key] && t.?effect.orValue('') in ['', wanted.effect] &&
           (t.?operator.orValue('') == 'Exists' || t.?value.orValue('') == wanted.value)))
     {{- include "tombolo.exclusionVariables" $exclusion | nindent 4 }}
+    # A cloud's load balancer cannot reach a pod on a host. Package lbgate has the same rules.
+    - name: staysInTheCluster
+      expression: >-
+        object.spec.?readinessGates.orValue([]).exists(g,
+          g.conditionType == 'cloud.google.com/load-balancer-neg-ready' || g.conditionType.startsWith('target-health.elbv2.k8s.aws/')) &&
+        !object.spec.?nodeSelector.orValue({}).exists(k, v, k.startsWith('tombolo.dev/') || k == 'type' && v == 'virtual-kubelet') &&
+        !variables.requirements.exists(term, term.exists(r, r.operator in ['In', 'Exists'] &&
+          (r.key.startsWith('tombolo.dev/') || r.key == 'type' && 'virtual-kubelet' in r.?values.orValue([]))))
+    # A webhook adds the readiness gate only after this policy's first invocation, which the exclusion shows.
+    - name: added
+      expression: >-
+        !variables.requirements.exists(term, term.exists(r, r.key == '{{ first $siteLabels }}' && r.operator == 'DoesNotExist')) ? [] :
+        object.spec.?tolerations.orValue([]).transformList(i, t, {{ toJson . }}.exists(wanted, t.?key.orValue('') == wanted.key &&
+          t.?operator.orValue('') == wanted.operator && t.?value.orValue('') == wanted.value && t.?effect.orValue('') == wanted.effect), i)
   {{- end }}
   mutations:
     {{- if $tolerations }}
@@ -61,6 +75,8 @@ spec:
     - patchType: JSONPatch
       jsonPatch:
         expression: >-
+          variables.staysInTheCluster ?
+            variables.added.transformList(removed, i, JSONPatch{op: 'remove', path: '/spec/tolerations/' + string(i - removed)}) :
           size(variables.missing) == 0 ? [] :
           (has(object.spec.tolerations) ? [] : [JSONPatch{op: 'add', path: '/spec/tolerations', value: []}]) +
           variables.missing.map(wanted, JSONPatch{op: 'add', path: '/spec/tolerations/-', value: wanted}) +

@@ -59,6 +59,9 @@ rules:
     resources: [networkpolicies]
     verbs: [list, watch]
   {{- end }}
+  {{- if include "tombolo.holdsForOtherPolicies" . }}
+  {{- include "tombolo.otherPolicyRules" . | nindent 2 }}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -93,6 +96,9 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [list, watch]
+  {{- end }}
+  {{- if include "tombolo.holdsForOtherPolicies" . }}
+  {{- include "tombolo.otherPolicyRules" . | nindent 2 }}
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -50,6 +50,8 @@ type Options struct {
 	// PoolOrder names the Secrets of all autoscaled pools in the namespace, the preferred one first. If set, it must
 	// include this pool's Secret.
 	PoolOrder []string
+	// IgnoreOtherPolicies must be set if the pool's nodes start the pods that a policy of package otherpolicy may select.
+	IgnoreOtherPolicies bool
 	// Hostname names this process in the leader's Lease.
 	Hostname string
 	// Client must have no request timeout, because it also watches.

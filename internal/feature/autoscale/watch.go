@@ -25,6 +25,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/otherpolicy"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
@@ -42,6 +43,8 @@ type watches struct {
 	// budgets and controllers are nil unless consolidation is on.
 	budgets     cache.SharedIndexInformer
 	controllers []cache.SharedIndexInformer
+	// otherPolicies is nil with Options.IgnoreOtherPolicies.
+	otherPolicies *otherpolicy.Watch
 	// wake signals that a pod has become unschedulable.
 	wake chan struct{}
 	// LastBusy holds, by node name, the time.Time at which a workload last ended there.
@@ -110,9 +113,21 @@ func startWatches(ctx context.Context, o Options, running *sync.WaitGroup, stop 
 		_ = informer.SetWatchErrorHandlerWithContext(failed)
 		running.Go(func() { informer.RunWithContext(ctx) })
 	}
+	var synced []<-chan struct{}
 	for _, informer := range w.informers() {
+		synced = append(synced, informer.HasSyncedChecker().Done())
+	}
+	if !o.IgnoreOtherPolicies {
+		var err error
+		if w.otherPolicies, err = otherpolicy.NewWatch(o.Client, o.Clock, o.Logger); err != nil {
+			return nil, err
+		}
+		running.Go(func() { w.otherPolicies.Run(ctx) })
+		synced = append(synced, w.otherPolicies.Synced())
+	}
+	for _, done := range synced {
 		select {
-		case <-informer.HasSyncedChecker().Done():
+		case <-done:
 		case <-ctx.Done():
 			return nil, fmt.Errorf("listing the cluster's objects: %w", context.Cause(ctx))
 		}
@@ -180,6 +195,9 @@ func (w *watches) cluster() (c decide.Cluster, pending []*v1.Pod) {
 		Claims:         typedwatch.Cached[*v1.PersistentVolumeClaim](w.claims),
 		Volumes:        typedwatch.Cached[*v1.PersistentVolume](w.volumes),
 		StorageClasses: typedwatch.Cached[*storagev1.StorageClass](w.storageClasses),
+	}
+	if w.otherPolicies != nil {
+		c.OtherPolicies, _ = w.otherPolicies.Scopes() // startWatches has waited for them
 	}
 	c.LimitRanges = typedwatch.Cached[*v1.LimitRange](w.limitRanges)
 	c.RuntimeClasses = typedwatch.Cached[*nodev1.RuntimeClass](w.runtimeClasses)

@@ -42,6 +42,7 @@ func shareFields(pod, other *v1.Pod) {
 	shareIfEqual(&pod.Spec.Volumes, other.Spec.Volumes)
 	shareIfEqual(&pod.Spec.Tolerations, other.Spec.Tolerations)
 	shareIfEqual(&pod.Spec.NodeSelector, other.Spec.NodeSelector)
+	shareIfEqual(&pod.Spec.ReadinessGates, other.Spec.ReadinessGates)
 	shareIfEqual(&pod.Spec.Affinity, other.Spec.Affinity)
 	shareIfEqual(&pod.Spec.TopologySpreadConstraints, other.Spec.TopologySpreadConstraints)
 }

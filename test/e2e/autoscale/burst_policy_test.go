@@ -4,9 +4,16 @@
 package autoscale
 
 import (
+	"encoding/base64"
+	"encoding/json"
+	"encoding/pem"
+	"net/http"
+	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 
+	admissionv1 "k8s.io/api/admission/v1"
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/test/framework"
@@ -37,6 +44,7 @@ func TestBurstPolicyMutatesOnlyPodsThatMayBurst(t *testing.T) {
 		otherPool = `{key: tombolo.dev/pool, operator: NotIn, values: [site]}`
 		host      = `{matchFields: [{key: metadata.name, operator: In, values: [site-0]}]}`
 		otherHost = `matchFields: [{key: metadata.name, operator: NotIn, values: [site-0]}]`
+		gkeGate   = `readinessGates: [{conditionType: cloud.google.com/load-balancer-neg-ready}]`
 		open      = `{` + tolerated + `affinity: {nodeAffinity: {` + preferred + `}}}`
 	)
 	within := func(terms string) string {
@@ -64,17 +72,61 @@ func TestBurstPolicyMutatesOnlyPodsThatMayBurst(t *testing.T) {
 			spec: requiring(pool + `, ` + host + `, {matchExpressions: [` + hasRack + `]}`),
 			want: within(pool + `, ` + host + `, {matchExpressions: [` + hasRack + `, ` + noSite + `]}`),
 		},
-		"selects a pool":        {spec: `{nodeSelector: {tombolo.dev/pool: site}}`, want: open},
-		"selects a host":        {spec: `{nodeSelector: {kubernetes.io/hostname: site-0}}`, want: open},
-		"selects offline Nodes": {spec: `{nodeSelector: {tombolo.dev/offline-node: "true"}}`, want: open},
-		"selects any host":      {spec: `{nodeSelector: {tombolo.dev/virtual-node: "true"}}`, want: mutated},
-		"own tolerations":       {spec: `{tolerations: [` + both + `]}`, want: open},
-		"tolerates everything":  {spec: `{tolerations: [{operator: Exists}]}`, want: strings.Replace(open, both, `{operator: Exists}`, 1)},
-		"other namespace":       {metadata: `{namespace: default}`},
-		"DaemonSet pod":         {metadata: `{ownerReferences: [{apiVersion: apps/v1, kind: DaemonSet, name: d, uid: u}]}`},
-		"mirror pod":            {metadata: `{annotations: {kubernetes.io/config.mirror: x}}`, spec: `{nodeName: some}`},
-		"node pod":              {metadata: `{labels: {app.kubernetes.io/name: tombolo}}`},
-		"autoscaler pod":        {metadata: `{labels: {app.kubernetes.io/name: tombolo-autoscaler}}`},
+		"selects a pool":         {spec: `{nodeSelector: {tombolo.dev/pool: site}}`, want: open},
+		"selects a host":         {spec: `{nodeSelector: {kubernetes.io/hostname: site-0}}`, want: open},
+		"selects offline Nodes":  {spec: `{nodeSelector: {tombolo.dev/offline-node: "true"}}`, want: open},
+		"selects any host":       {spec: `{nodeSelector: {tombolo.dev/virtual-node: "true"}}`, want: mutated},
+		"own tolerations":        {spec: `{tolerations: [` + both + `]}`, want: open},
+		"tolerates everything":   {spec: `{tolerations: [{operator: Exists}]}`, want: strings.Replace(open, both, `{operator: Exists}`, 1)},
+		"load balancer's target": {spec: `{` + gkeGate + `}`},
+		"target on a host":       {spec: `{nodeSelector: {tombolo.dev/pool: site}, ` + gkeGate + `}`, want: open},
+		"other readiness gate":   {spec: `{readinessGates: [{conditionType: example.com/warm}]}`, want: mutated},
+		"other namespace":        {metadata: `{namespace: default}`},
+		"DaemonSet pod":          {metadata: `{ownerReferences: [{apiVersion: apps/v1, kind: DaemonSet, name: d, uid: u}]}`},
+		"mirror pod":             {metadata: `{annotations: {kubernetes.io/config.mirror: x}}`, spec: `{nodeName: some}`},
+		"node pod":               {metadata: `{labels: {app.kubernetes.io/name: tombolo}}`},
+		"autoscaler pod":         {metadata: `{labels: {app.kubernetes.io/name: tombolo-autoscaler}}`},
+	})
+
+	t.Log("A webhook adds the readiness gate after the policy's first invocation.")
+	addGateByWebhook(t, env)
+	checkPlacements(t, env, "labeled", map[string]placementCase{
+		"gate from a webhook": {want: strings.Replace(mutated, tolerated, "", 1)},
+	})
+}
+
+// addGateByWebhook gives each new pod a readiness gate, as the AWS Load Balancer Controller does.
+func addGateByWebhook(t *testing.T, env *framework.Environment) {
+	t.Helper()
+	const patch = `[{"op": "add", "path": "/spec/readinessGates", "value": [{"conditionType": "target-health.elbv2.k8s.aws/web"}]}]`
+	var called atomic.Bool
+	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var review admissionv1.AdmissionReview
+		if err := json.NewDecoder(r.Body).Decode(&review); err != nil {
+			t.Error(err)
+			return
+		}
+		called.Store(true)
+		review.Response = &admissionv1.AdmissionResponse{
+			UID: review.Request.UID, Allowed: true, Patch: []byte(patch), PatchType: new(admissionv1.PatchTypeJSONPatch),
+		}
+		if err := json.NewEncoder(w).Encode(review); err != nil {
+			t.Error(err)
+		}
+	}))
+	t.Cleanup(server.Close)
+	ca := base64.StdEncoding.EncodeToString(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
+	create := env.Cluster.KubectlCommand(t.Context(), "create", "-f", "-")
+	create.Stdin = strings.NewReader(`{apiVersion: admissionregistration.k8s.io/v1, kind: MutatingWebhookConfiguration, metadata: {name: gate},
+  webhooks: [{name: gate.example.com, admissionReviewVersions: [v1], sideEffects: None, clientConfig: {url: "` + server.URL + `", caBundle: ` + ca + `},
+    rules: [{operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [pods]}]}]}`)
+	framework.Must(t, create.Run())
+	poll.Eventually(t, framework.Timeout, "the webhook is in effect", func() error {
+		_, err := admittedPlacement(t.Context(), env, &v1.Pod{Namespace: "labeled"})
+		if err == nil && !called.Load() {
+			return poll.ErrNotYet
+		}
+		return err
 	})
 }
 

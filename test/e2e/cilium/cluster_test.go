@@ -36,6 +36,8 @@ type cluster struct {
 	workers      []testnet.Peer
 	ordinaryPods []testnet.Peer
 	hostPod      testnet.Peer
+	// outside is a machine that is not a node.
+	outside testnet.Peer
 }
 
 func startCluster(t *testing.T, mode nodes.CiliumMode) cluster {
@@ -58,6 +60,7 @@ func startCluster(t *testing.T, mode nodes.CiliumMode) cluster {
 		c.ordinaryPods = append(c.ordinaryPods, c.startBackend(worker.Node))
 	}
 	c.hostPod = c.startBackend(host)
+	c.outside = c.addOutsideClient()
 	return c
 }
 

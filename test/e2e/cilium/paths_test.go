@@ -19,7 +19,7 @@ import (
 func TestBesideCilium(t *testing.T) {
 	testbed.RequireE2E(t)
 	testbed.Long(t)
-	for _, mode := range []nodes.CiliumMode{nodes.CiliumDefault, nodes.CiliumWithoutKubeProxy} {
+	for _, mode := range []nodes.CiliumMode{nodes.CiliumDefault, nodes.CiliumWithoutKubeProxy, nodes.CiliumNative} {
 		t.Run(string(mode), func(t *testing.T) {
 			before := readMachine(t)
 			c := startCluster(t, mode)
@@ -29,6 +29,10 @@ func TestBesideCilium(t *testing.T) {
 			c.step("NodePorts lead to the host's pod", func(c cluster) { c.testNodePorts(mode) })
 			c.step("the host's pod reaches ordinary pods", cluster.testFromHostPod)
 			c.step("pods resolve the names of Services", cluster.testDNS)
+			c.step("the paths outlive a restart of the gateways", func(c cluster) { c.testGatewayRestart(mode) })
+			c.step("an egress policy needs the manual's ipBlock", cluster.testEgressPolicy)
+			c.step("a pod waits for a CiliumNetworkPolicy", cluster.testCiliumPolicy)
+			c.step("status names the operator's taint and its remedy", cluster.testTaint)
 			c.step("the machine's sysctls are unchanged", func(c cluster) { c.requireSameSysctls(before) })
 			c.step("cgroup programs are attached only to the nodes", func(c cluster) { c.requireConfinedPrograms(before, mode) })
 		})
@@ -37,10 +41,11 @@ func TestBesideCilium(t *testing.T) {
 
 // requireMode checks the status of each agent, because an agent falls back to iptables if the kernel lacks a feature.
 func (c cluster) requireMode(mode nodes.CiliumMode) {
-	want := "False iptables Tunnel Legacy"
-	if mode == nodes.CiliumWithoutKubeProxy {
-		want = "True BPF Tunnel BPF"
-	}
+	want := map[nodes.CiliumMode]string{
+		nodes.CiliumDefault:          "False iptables Tunnel Legacy",
+		nodes.CiliumWithoutKubeProxy: "True BPF Tunnel BPF",
+		nodes.CiliumNative:           "True BPF Native BPF",
+	}[mode]
 	const fields = "{.kube-proxy-replacement.mode} {.masquerading.mode} {.routing.inter-host-routing-mode} {.routing.intra-host-routing-mode}"
 	for _, worker := range c.workers {
 		got, err := worker.Node.Host.Exec(c.Context(), "cilium-dbg", "status", "--output=jsonpath="+fields)
@@ -65,11 +70,11 @@ func (c cluster) testFromOrdinaryNodes() {
 	}
 }
 
-// testNodePorts omits the outside client where docs/network-inbound.md documents that it gets no replies.
+// testNodePorts omits the outside client where docs/platforms.md documents that it gets no replies.
 func (c cluster) testNodePorts(mode nodes.CiliumMode) {
 	clients := []testnet.Peer{c.workers[0], c.ordinaryPods[0]}
-	if mode == nodes.CiliumDefault {
-		clients = append(clients, c.addOutsideClient())
+	if mode != nodes.CiliumWithoutKubeProxy {
+		clients = append(clients, c.outside)
 	}
 	service, err := c.Client().CoreV1().Services(c.Namespace).Get(c.Context(), c.hostPod.Name, metav1.GetOptions{})
 	framework.Must(c.T, err)
@@ -86,7 +91,6 @@ func (c cluster) testNodePorts(mode nodes.CiliumMode) {
 	}
 }
 
-// addOutsideClient adds a machine that is not a node.
 func (c cluster) addOutsideClient() testnet.Peer {
 	c.Helper()
 	node := c.Env.NewNamedNode("outside")

@@ -6,6 +6,7 @@ package network
 import (
 	"encoding/json"
 	"fmt"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -76,8 +77,13 @@ func TestGatewayWithHelm(t *testing.T) {
 	f.RequireUnchanged(backend)
 	requireNetworkChecks(worker, r.Namespace)
 
-	if found := testnet.GatewayObjects(worker); !strings.Contains(found, "table inet tombolo-gw") || !strings.Contains(found, testbed.TomboloPool().String()+" dev tombolo-gw") {
+	found := testnet.GatewayObjects(worker)
+	block := netip.PrefixFrom(netip.MustParseAddr(backend.Pod.Status.PodIP), 24).Masked()
+	if !strings.Contains(found, "table inet tombolo-gw") || !strings.Contains(found, block.String()+" dev tombolo-gw") {
 		t.Errorf("the node lacks the gateway's table or route:\n%s", found)
+	}
+	if strings.Contains(found, testbed.TomboloPool().String()) {
+		t.Errorf("the gateway hides the whole pool:\n%s", found)
 	}
 	r.Helm("uninstall", r.Name, "--namespace", r.Namespace)
 	poll.Eventually(t, framework.Timeout, "a node without the gateway's interface, route and table", func() error {

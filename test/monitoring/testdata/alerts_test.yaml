@@ -280,6 +280,22 @@ tests:
         eval_time: 18m
         exp_samples: []
 
+  - name: pods run although a policy of another kind may select them
+    interval: 1m
+    input_series:
+      - {series: 'kubelet_node_name{job="tombolo", instance="bad", node="bad"}', values: 1x5}
+      - {series: 'kubelet_node_name{job="tombolo", instance="good", node="good"}', values: 1x5}
+      - {series: 'tombolo_network_unenforced_policy_pods{job="tombolo", instance="bad"}', values: 0 0 2x3}
+      - {series: 'tombolo_network_unenforced_policy_pods{job="tombolo", instance="good"}', values: 0x5}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 1m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloNetworkPolicyNotEnforced", severity="warning", node="bad"}', value: 1}
+
   - name: a client certificate expires within a day
     interval: 1m
     input_series:

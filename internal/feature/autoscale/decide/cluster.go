@@ -13,6 +13,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/lbgate"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/otherpolicy"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
@@ -30,6 +32,19 @@ type Cluster struct {
 	// Budgets and Controllers are empty unless consolidation is on.
 	Budgets     []*policyv1.PodDisruptionBudget
 	Controllers []*Controller
+	// OtherPolicies are the network policies for which a pod would wait on a host.
+	OtherPolicies otherpolicy.Scopes
+}
+
+// unsuited returns why a pod would not work on a new host, or "".
+func (c Cluster) unsuited(pod *v1.Pod) string {
+	if policy := c.OtherPolicies.MaySelect(pod); policy != "" {
+		return policy + " may select the pod, and hosts do not enforce that kind of policy: " + otherpolicy.Remedy
+	}
+	if gate := lbgate.Of(pod); gate != "" && !lbgate.SelectsHosts(pod) {
+		return "the pod has the readiness gate " + gate + ", whose load balancer cannot reach a host"
+	}
+	return ""
 }
 
 // ordinaryNodes returns the Ready Nodes that belong to no pool.

@@ -114,7 +114,10 @@ func (s *drainSimulator) simulateDrain(m *gate.Machine, pods []*v1.Pod) string {
 		s.placements++
 		s.sim.Unplace(pod, node)
 		// Nodes outside the pool come first, because the pool's PreferNoSchedule taint outweighs the pod's preferences in the scheduler.
-		nodes := slices.Concat(s.sim.Satisfying(held[pod], s.ordinary), s.ordinary, s.sim.Satisfying(held[pod], machines), machines)
+		nodes := slices.Concat(s.sim.Satisfying(held[pod], s.ordinary), s.ordinary)
+		if s.in.Cluster.unsuited(pod) == "" {
+			nodes = slices.Concat(nodes, s.sim.Satisfying(held[pod], machines), machines)
+		}
 		i := s.sim.FirstFit(pod, nodes)
 		if i < 0 {
 			return "pod " + PodName(pod) + " fits on no other node"

@@ -84,7 +84,9 @@ func (p *provisioner) settle() (settling map[string]bool) {
 func (p *provisioner) candidates(pending []*v1.Pod) (candidates []candidate) {
 	for _, pod := range pending {
 		turn, other := p.in.Order.turnFor(pod, p.in.Now)
-		switch {
+		switch unsuited := p.in.Cluster.unsuited(pod); {
+		case unsuited != "":
+			p.plan.reject(p.in.Pool, pod, unsuited)
 		case p.in.belowCutoff(pod):
 			p.plan.reject(p.in.Pool, pod, fmt.Sprintf("the pod's priority is below %d (autoscale.priorityCutoff)", p.in.PriorityCutoff))
 		case turn == turnTaken:

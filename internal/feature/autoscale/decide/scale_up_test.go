@@ -364,3 +364,22 @@ func BenchmarkDecideWithAffinity(b *testing.B) {
 		})
 	}
 }
+
+func TestNoMachineForAPodThatWouldNotWorkThere(t *testing.T) {
+	gated := func(pod *v1.Pod) {
+		pod.Spec.ReadinessGates = []v1.PodReadinessGate{{ConditionType: "cloud.google.com/load-balancer-neg-ready"}}
+	}
+	s := newScene(t)
+	s.pend(1, "web", "1", gated)
+	s.expect(0, 0, "whose load balancer cannot reach a host")
+	s.Template.Labels = map[string]string{"tombolo.dev/pool": s.Pool}
+	s.pend(1, "selects", "1", gated, func(pod *v1.Pod) { pod.Spec.NodeSelector = s.Template.Labels })
+	s.expect(0, 1, "")
+
+	s = newScene(t)
+	s.o.Cluster.OtherPolicies = map[string]string{"shop": "a policy"}
+	s.pend(1, "api", "1", func(pod *v1.Pod) { pod.Namespace = "shop" })
+	s.expect(0, 0, "ignoreOtherNetworkPolicies")
+	s.pend(1, "job", "1")
+	s.expect(0, 1, "")
+}

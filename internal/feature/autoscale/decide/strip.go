@@ -115,6 +115,8 @@ func stripSpec(pod *v1.Pod) v1.PodSpec {
 		Priority:                      pod.Spec.Priority,
 		SchedulerName:                 pod.Spec.SchedulerName,
 		SchedulingGates:               pod.Spec.SchedulingGates,
+		ReadinessGates:                pod.Spec.ReadinessGates,
+		HostNetwork:                   pod.Spec.HostNetwork,
 		ResourceClaims:                pod.Spec.ResourceClaims,
 		TerminationGracePeriodSeconds: pod.Spec.TerminationGracePeriodSeconds,
 		Containers:                    []v1.Container{{Resources: v1.ResourceRequirements{Requests: fit.Requests(pod)}, Ports: fit.HostPorts(pod)}},
@@ -135,7 +137,7 @@ func daemonPod(set *appsv1.DaemonSet) *v1.Pod {
 	pod.Labels = template.Labels
 	pod.OwnerReferences = []metav1.OwnerReference{{Kind: "DaemonSet", Name: set.Name, UID: set.UID, Controller: new(true)}}
 	pod.Spec.InitContainers, pod.Spec.Containers = stripContainers(template.Spec.InitContainers), stripContainers(template.Spec.Containers)
-	pod.Spec.HostNetwork, pod.Spec.RuntimeClassName, pod.Spec.Resources = template.Spec.HostNetwork, template.Spec.RuntimeClassName, template.Spec.Resources
+	pod.Spec.RuntimeClassName, pod.Spec.Resources = template.Spec.RuntimeClassName, template.Spec.Resources
 	return pod
 }
 

@@ -15,6 +15,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 
@@ -51,6 +52,8 @@ type clusterView struct {
 	events     map[types.UID][]v1.Event
 	daemonSets []appsv1.DaemonSet
 	policies   []networkingv1.NetworkPolicy
+	// namespaces holds the labels of each namespace, if the cluster has Cilium.
+	namespaces map[string]labels.Set
 	// ordinaryNodes are a sample of the other Nodes. server is zero if discovery has failed.
 	ordinaryNodes []v1.Node
 	server        platform.Server
@@ -79,6 +82,9 @@ func observeCluster(ctx context.Context, client kubernetes.Interface, node *v1.N
 		v.policies = list.Items
 	}
 	v.observePlatform(ctx, client, discover)
+	if v.hasCilium() {
+		v.observeNamespaces(ctx, client)
+	}
 	for i := range v.pods {
 		pod := &v.pods[i]
 		if diagnostics.ProblemOf(pod) == nil || hasFailed(pod) {
@@ -111,7 +117,8 @@ func RequestError(request string, err error) error {
 }
 
 func (v *clusterView) findings() []diagnostics.Finding {
-	return slices.Concat(v.networkFindings(), v.cloudFindings(), v.cniFindings(), v.metricsFindings(), v.daemonSetFindings(), v.podFindings())
+	return slices.Concat(v.networkFindings(), v.ciliumEgressFindings(), v.cloudFindings(), v.cniFindings(),
+		v.metricsFindings(), v.daemonSetFindings(), v.podFindings())
 }
 
 func (v *clusterView) metricsFindings() []diagnostics.Finding {

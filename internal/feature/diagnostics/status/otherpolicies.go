@@ -6,7 +6,6 @@ package status
 import (
 	"context"
 	"encoding/json"
-	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -14,43 +13,23 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/otherpolicy"
 )
 
-// Calico stores its policies in calicoStorage. If it does not, calicoAPI consists of CRDs, and is no aggregated view of that group.
-const (
-	calicoStorage = "crd.projectcalico.org"
-	calicoAPI     = "projectcalico.org"
-)
-
-// otherPolicyKinds are the network policies that Tombolo does not evaluate.
-var otherPolicyKinds = []struct{ kind, group, version, resource string }{
-	{"NetworkPolicy", calicoStorage, "v1", "networkpolicies"},
-	{"GlobalNetworkPolicy", calicoStorage, "v1", "globalnetworkpolicies"},
-	{"NetworkPolicy", calicoAPI, "v3", "networkpolicies"},
-	{"GlobalNetworkPolicy", calicoAPI, "v3", "globalnetworkpolicies"},
-	{"CiliumNetworkPolicy", "cilium.io", "v2", "ciliumnetworkpolicies"},
-	{"CiliumClusterwideNetworkPolicy", "cilium.io", "v2", "ciliumclusterwidenetworkpolicies"},
-	{"AdminNetworkPolicy", "policy.networking.k8s.io", "v1alpha1", "adminnetworkpolicies"},
-	{"BaselineAdminNetworkPolicy", "policy.networking.k8s.io", "v1alpha1", "baselineadminnetworkpolicies"},
-	{"ClusterNetworkPolicy", "policy.networking.k8s.io", "v1alpha2", "clusternetworkpolicies"},
-}
-
-// otherPolicyFindings names each of otherPolicyKinds of which the cluster has an object.
+// otherPolicyFindings names each kind of policy that Tombolo does not evaluate, and of which the cluster has an object.
 func otherPolicyFindings(ctx context.Context, client kubernetes.Interface, discover discoverFunc) (findings []diagnostics.Finding) {
 	// Discovery avoids a denial for an API that the cluster lacks. If discovery fails, the lists decide.
-	server, discoveryErr := discover()
+	kinds := otherpolicy.Kinds()
+	if server, err := discover(); err == nil {
+		kinds = otherpolicy.KindsIn(server.Groups)
+	}
 	var found []string
-	for _, k := range otherPolicyKinds {
-		unserved := discoveryErr == nil && !slices.Contains(server.Groups, k.group)
-		isView := k.group == calicoAPI && slices.Contains(server.Groups, calicoStorage)
-		if unserved || isView {
-			continue
-		}
-		objects, err := listMetadata(ctx, client, k.group+"/"+k.version+"/"+k.resource, "limit", "1")
+	for _, k := range kinds {
+		objects, err := listMetadata(ctx, client, k.Group+"/"+k.Version+"/"+k.Resource, "limit", "1")
 		if err != nil {
-			findings = append(findings, checkPolicies.Skip(RequestError("list "+k.resource+"."+k.group, err).Error())...)
+			findings = append(findings, checkPolicies.Skip(RequestError("list "+k.Resource+"."+k.Group, err).Error())...)
 		} else if len(objects) > 0 {
-			found = append(found, k.kind+"."+k.group)
+			found = append(found, k.String())
 		}
 	}
 	if len(found) == 0 {

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/otherpolicy"
 	"github.com/tombolo-dev/tombolo/test/repo"
 )
 
@@ -23,9 +24,9 @@ func TestStatusAndChartKnowTheSameOtherPolicies(t *testing.T) {
 	must(t, yaml.Unmarshal([]byte(definition), &inChart))
 
 	inStatus := map[string][]string{}
-	for _, k := range otherPolicyKinds {
-		apiVersion := k.group + "/" + k.version
-		inStatus[apiVersion] = append(inStatus[apiVersion], k.kind)
+	for _, k := range otherpolicy.Kinds() {
+		apiVersion := k.GroupVersion().String()
+		inStatus[apiVersion] = append(inStatus[apiVersion], k.Name)
 	}
 	if d := cmp.Diff(inChart, inStatus); d != "" {
 		t.Errorf("the kinds differ (-chart +status):\n%s", d)

@@ -101,8 +101,8 @@ func enablesCalicoBPF(ds *appsv1.DaemonSet) bool {
 // while the agent's pod terminates, and removes that taint only for a ready agent.
 func ciliumRemedy(ds *appsv1.DaemonSet, node *v1.Node) string {
 	affinity, _ := json.Marshal(withRequiredTerms(nil, agents.KeepAwayTerms(&ds.Spec.Template.Spec, node))) // no API type has a value that fails
-	return "add this to Cilium's Helm values, which restarts its agents, and then remove any taint node.cilium.io/agent-not-ready " +
-		"from the Tombolo nodes: affinity: " + string(affinity)
+	return "add this to Cilium's Helm values, which restarts its agents, and then remove the taint " + ciliumTaint +
+		" from the Tombolo nodes: affinity: " + string(affinity)
 }
 
 // lookupEnv returns the literal value of an environment variable in any container of a DaemonSet.

@@ -136,11 +136,13 @@ func QueryList(ctx context.Context, client kubernetes.Interface, selector, pool 
 	if err != nil {
 		return List{}, fmt.Errorf("listing the Nodes: %w", err)
 	}
-	rows := queryNodes(ctx, client, slices.DeleteFunc(list.Items, func(node v1.Node) bool {
+	hosts := slices.DeleteFunc(slices.Clone(list.Items), func(node v1.Node) bool {
 		return !IsTombolo(&node) || pool != "" && node.Labels[poolstore.LabelPool] != pool
-	}))
+	})
+	rows := queryNodes(ctx, client, hosts)
 	discover := discoverOnce(ctx, client)
 	findings := slices.Concat(chartFindings(ctx, client, discover), otherPolicyFindings(ctx, client, discover),
+		taintFindings(ctx, client, hosts), podCIDRFindings(list.Items),
 		orphanFindings(ctx, client), uninstallFindings(ctx, client), rolloutFindings(ctx, client), systemPodFindings(ctx, client))
 	findings = append(findings, poolCAFindings(ctx, client, func(p poolstore.Pool) bool { return pool == "" || p.Name == pool })...)
 	return List{TypeMeta: typeMeta("NodeStatusList"), Items: rows, ClusterChecks: findings}, nil
@@ -195,6 +197,7 @@ func QueryDetails(ctx context.Context, client kubernetes.Interface, node *v1.Nod
 	discover := discoverOnce(ctx, client)
 	d.ClusterChecks = append(observeCluster(ctx, client, node, d.Row, discover).findings(), webhookFindings(ctx, client, node)...)
 	d.ClusterChecks = append(d.ClusterChecks, otherPolicyFindings(ctx, client, discover)...)
+	d.ClusterChecks = append(d.ClusterChecks, taintFindings(ctx, client, []v1.Node{*node})...)
 	d.ClusterChecks = append(d.ClusterChecks, nfsFindings(ctx, client, d.Row)...)
 	d.ClusterChecks = append(d.ClusterChecks, chartFindings(ctx, client, discover)...)
 	d.ClusterChecks = append(d.ClusterChecks, rolloutFindings(ctx, client)...)

@@ -10,7 +10,7 @@
 //
 // # Objects on the node
 //
-//   - The TUN device tombolo-gw has the routes to each CIDR of the pool, and outlives the process. The gateway copies the packets of flows
+//   - The TUN device tombolo-gw has a route to each claimed CIDR of the pool, and outlives the process. The gateway copies the packets of flows
 //     between it and a second device in its namespace. Without TUN, tombolo-gw is a veth into that namespace, with link-local addresses,
 //     and ends with the process. Release 0.11 deletes a link of that name, and refuses to start beside any other with such a route. The
 //     IPv6 pool defaults to fd74:6f6d:626f::/48.
@@ -30,7 +30,7 @@
 //
 // With --node-name, the gateway also connects pods on hosts to the pods on its node, from the client's address. It dials in its own
 // namespace, so the packets pass the node's forward hook and its reverse path filter like those of any remote pod. Replies to the client's
-// address follow the pool's route, and the CNI filters the flow, which it would not do for the node's own sockets. The table keeps the CNI
+// address follow its host's route, and the CNI filters the flow, which it would not do for the node's own sockets. The table keeps the CNI
 // from masquerading these packets, on Linux 5.5 and later. As for any new pod, the CNI admits a client only once its IP is in its status.
 // Over IPv6, path MTU discovery costs the first datagram that exceeds the pod's MTU.
 //

@@ -64,6 +64,7 @@ type gateway struct {
 	directory atomic.Pointer[peer.Directory]
 	hello     atomic.Pointer[networkpb.PeerHello]
 	renewAt   time.Time
+	claims    claims
 	// packetProblem is PeerHello.packet_problem.
 	packetProblem string
 	metrics       *tunnel.Metrics
@@ -110,7 +111,9 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	g.directory.Store(watch.Directory(o.Pool))
+	g.claims = claims{}
+	g.claims.update(r.InheritedCIDRs(), o.Clock.Now())
+	g.readDirectory(watch)
 	flows, datagrams := tunnel.NewGatewayAccounts(debug.SetMemoryLimit(-1))
 	g.flows = flows
 	client := peer.NewClient(peer.ClientOptions{
@@ -159,18 +162,31 @@ func Run(ctx context.Context, o Options) (err error) {
 		case <-ctx.Done():
 			return nil
 		case <-changed:
-			g.directory.Store(watch.Directory(o.Pool))
+			if !g.readDirectory(watch) {
+				continue
+			}
+			if err := r.Attach(g.claims.cidrs()); err != nil {
+				o.Logger.Warn("Failed to change the gateway's routes", "error", err)
+			}
 		case <-removals:
-			if err := r.Attach(); err != nil {
+			if err := r.Attach(g.claims.cidrs()); err != nil {
 				o.Logger.Warn("Failed to restore the gateway's routes", "error", err)
 			}
 		case <-ticker.C():
-			if err := errors.Join(r.Attach(), g.renewToken(ctx)); err != nil && ctx.Err() == nil {
+			g.claims.update(g.directory.Load().Claimed(), o.Clock.Now())
+			if err := errors.Join(r.Attach(g.claims.cidrs()), g.renewToken(ctx)); err != nil && ctx.Err() == nil {
 				o.Logger.Warn("Failed to maintain the gateway", "error", err)
 			}
 			g.claim(r)
 		}
 	}
+}
+
+// readDirectory reports whether the CIDRs to route have changed.
+func (g *gateway) readDirectory(watch *peer.Watch) (changed bool) {
+	directory := watch.Directory(g.Pool)
+	g.directory.Store(directory)
+	return g.claims.update(directory.Claimed(), g.Clock.Now())
 }
 
 // CheckAlone returns an error if the node has another gateway, or has one of another service account that is restarting.

@@ -68,19 +68,19 @@ func (h lastHop) refusal(ctx context.Context, t tunnel.Target) networkpb.Reason 
 	return networkpb.Reason_REASON_UNSPECIFIED
 }
 
-// attach routes the pool into the gateway. With NodeName, it also accepts the nodes' flows in running, until ctx is canceled.
+// attach routes the claimed CIDRs into the gateway. With NodeName, it also accepts the nodes' flows in running, until ctx is canceled.
 func (g *gateway) attach(ctx context.Context, running *sync.WaitGroup, r *router.Gateway, drainer *tunnel.Drainer) error {
 	if g.pods == nil {
-		return r.Attach()
+		return r.Attach(g.claims.cidrs())
 	}
 	// The port opens first, because Attach removes the rule that makes its clients wait.
 	listener, err := peer.Listen(ctx, fmt.Sprintf(":%d", peer.GatewayPort))
 	if err != nil { // the other direction must still work
 		g.Logger.Error("Failed to listen for Tombolo nodes, so this node's pods do not see the source IPs of pods on hosts", "error", err)
-		return r.Attach()
+		return r.Attach(g.claims.cidrs())
 	}
 	if err = r.EnableLastHop(peer.GatewayPort); err == nil {
-		err = r.Attach()
+		err = r.Attach(g.claims.cidrs())
 	}
 	if err != nil {
 		listener.Close()

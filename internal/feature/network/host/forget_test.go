@@ -66,7 +66,7 @@ func TestRetransmissionGetsAnotherEndpointAfterTheGatewayDropsASYN(t *testing.T)
 	})
 	must(t, err)
 	m.passFlows(gateway)
-	must(t, gateway.Attach())
+	must(t, gateway.Attach(gatewayPool))
 	if got, err := client.ask("tcp", "10.96.0.20:8080"); !strings.HasPrefix(got, "ordinary ") {
 		t.Errorf("got %q, %v; want a response from the remaining endpoint", got, err)
 	}

@@ -287,7 +287,7 @@ func TestGatewayKeepsSourcesAndLeavesNothing(t *testing.T) {
 	must(t, err)
 	m.passFlows(gateway)
 	for range 2 { // the second call restores the interface
-		must(t, gateway.Attach())
+		must(t, gateway.Attach(pool))
 		m.expect(client, "10.251.3.4:53", "10.244.0.2 to 10.251.3.4:53")
 		m.expect(nil, "10.251.3.4:80", "10.244.0.1 to 10.251.3.4:80")
 		m.expect(nil, "[fd74:6f6d:626f:3::4]:80", "fd00:1::1 to")
@@ -295,7 +295,7 @@ func TestGatewayKeepsSourcesAndLeavesNothing(t *testing.T) {
 		must(t, err)
 		must(t, netlink.LinkDel(link))
 	}
-	must(t, gateway.Attach())
+	must(t, gateway.Attach(pool))
 	proxy.Close()
 	must(t, gateway.Close())
 	tables, err := cni.ListTables()

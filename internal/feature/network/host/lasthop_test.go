@@ -27,7 +27,7 @@ func TestLastHopKeepsTheSourceOnAStrictNode(t *testing.T) {
 		nft 'add table inet cni; add chain inet cni c { type nat hook postrouting priority 100; }; add rule inet cni c masquerade'`)
 	gateway := m.startEchoGateway() // the table is that of a gateway without the last hop
 	must(t, gateway.EnableLastHop(peer.GatewayPort))
-	must(t, gateway.Attach())
+	must(t, gateway.Attach(gatewayPool))
 	for source, pod := range map[string]string{"10.251.3.4": "192.168.6.2", "fd74:6f6d:626f:3::4": "fd00:6::2"} {
 		for _, network := range []string{"udp", "tcp"} {
 			dialer := gateway.LastHopDialer(network, netip.MustParseAddr(source), netip.MustParseAddr(pod))

@@ -129,7 +129,7 @@ func (p *packetPath) startGateway() {
 		if p.gateway, err = router.NewGateway(gatewayPool); err != nil {
 			return err
 		}
-		return p.gateway.Attach()
+		return p.gateway.Attach(gatewayPool)
 	}))
 	must(p.T, p.gateway.PacketProblem)
 	open := func(t tunnel.Target) (*tunnel.Flow, error) {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/netip"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -67,7 +68,7 @@ func (m *machine) startEchoGatewayWith(wrap func(tunnel.OpenFunc) tunnel.OpenFun
 	})
 	must(m.T, err)
 	m.Cleanup(proxy.Close)
-	must(m.T, gateway.Attach())
+	must(m.T, gateway.Attach(gatewayPool))
 	return gateway
 }
 
@@ -100,7 +101,7 @@ func TestGatewayRoutePrecedesOtherRules(t *testing.T) {
 	m.shell(nil, forBothFamilies("$ip rule add pref 1 table 51820"))
 	check()
 	m.shell(nil, forBothFamilies("$ip route flush dev tombolo-gw table all"))
-	must(t, gateway.Attach())
+	must(t, gateway.Attach(gatewayPool))
 	check()
 	m.shell(nil, forBothFamilies("$ip rule del pref 1"))
 
@@ -108,17 +109,38 @@ func TestGatewayRoutePrecedesOtherRules(t *testing.T) {
 	m.shell(direct, "ip addr add 10.251.9.9/32 dev lo")
 	m.serve(direct, netip.MustParseAddr("10.251.9.9"), "direct")
 	m.shell(nil, "ip route add 10.251.9.0/24 via 192.168.6.2 dev direct; ip rule add pref 100 table main suppress_prefixlength 0")
-	must(t, gateway.Attach())
+	must(t, gateway.Attach(gatewayPool))
 	m.expect(client, "10.251.9.9:80", "direct ")
 	m.shell(nil, "ip rule del pref 100")
 	m.expect(client, "10.251.8.9:80", "from ")
 	m.shell(nil, "ip route del 10.251.9.0/24")
-	must(t, gateway.Attach())
+	must(t, gateway.Attach(gatewayPool))
 	m.expect(client, "10.251.9.9:80", "from ")
 
 	must(t, gateway.Close())
 	if after := state(); after != before {
 		t.Errorf("the node had\n%s\nand now has\n%s", before, after)
+	}
+}
+
+func TestGatewayHidesOnlyTheClaimedCIDRs(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	m := newMachine(t)
+	peered := m.addSite("uplink", 5)
+	m.shell(nil, ordinaryNode)
+	m.shell(peered, "ip addr add 10.251.0.7/32 dev lo")
+	m.serve(peered, netip.MustParseAddr("10.251.0.7"), "database")
+	gateway := m.startEchoGateway()
+	claimed := []netip.Prefix{netip.MustParsePrefix("10.251.3.0/24"), netip.MustParsePrefix("fd74:6f6d:626f:3::/64")}
+	outside := netip.MustParsePrefix("192.168.5.0/25")
+	must(t, gateway.Attach(append([]netip.Prefix{outside}, claimed...)))
+	m.expect(nil, "10.251.0.7:80", "database ")
+	m.expect(nil, "10.251.3.4:80", "from ")
+	m.expect(nil, "[fd74:6f6d:626f:3::4]:80", "from ")
+	if got := gateway.InheritedCIDRs(); !slices.Equal(got, claimed) {
+		t.Errorf("a successor would inherit %v, want %v", got, claimed)
 	}
 }
 
@@ -131,7 +153,7 @@ func TestGatewayFollowsTheNodesAddress(t *testing.T) {
 	m.shell(nil, ordinaryNode)
 	gateway := m.startEchoGateway()
 	m.shell(nil, "ip addr del 192.168.5.1/24 dev client; ip addr add 192.168.5.7/24 dev client; ip route add default via 192.168.5.2")
-	must(t, gateway.Attach())
+	must(t, gateway.Attach(gatewayPool))
 	m.expect(nil, "10.251.3.4:80", "from 192.168.5.7")
 }
 

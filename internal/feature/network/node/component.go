@@ -52,6 +52,7 @@ func Component(s netconfig.Settings, snapshots bool) component.Component {
 		e.Unreachable = c.status.Unreachable
 		e.Admit = admission.Handlers{agents.Handler(c.status.builtIn.get), agents.MultusHandler(c.status.builtIn.get, c.status.metaPlugin.Load)}
 		env.Network = component.Network{Snapshot: c.snapshots.Snapshot, ReplacesHostIPs: c.scope.ReplacesHostIPs, Policy: s.NetworkPolicy}
+		env.Network.BuiltIn = c.status.builtIn.get
 		env.Network.Report = c.status.report.Load
 		env.Network.Starting = c.startup.err
 		env.Faults = append(env.Faults, c.Faults)

@@ -14,6 +14,7 @@ import (
 	"github.com/containerd/errdefs"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/clusterwatch"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hoststate"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/ipscope"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
@@ -122,12 +123,12 @@ func (c *Controller) configure(ctx context.Context, found warn.Set) (offReason s
 // claimPodCIDRs takes the other Nodes' pod CIDRs from the watch that the node needs anyway. A list of its own would load the API server
 // with all Nodes for each join, and might never finish within the claim's deadline.
 func (c *Controller) claimPodCIDRs(ctx context.Context, host *networkpb.InspectResponse, d netconfig.Decision) ([]string, error) {
-	cidrs, err := c.claimer.PodCIDRs(ctx, host, func() ([]netip.Prefix, error) {
+	cidrs, err := c.claimer.PodCIDRs(ctx, host, func() (clusterwatch.Used, error) {
 		c.startup.setListing(true)
 		if _, _, err := c.startWatches(ctx, d, warn.Set{}); err != nil { // configureCluster reports a denial
-			return nil, err
+			return clusterwatch.Used{}, err
 		}
-		return c.cluster.PublishedCIDRs(ctx)
+		return c.cluster.UsedAddresses(ctx)
 	})
 	if hoststate.IsTransient(err) && !errors.Is(err, podcidr.ErrUnregistered) {
 		c.startup.excuseHost()

@@ -54,7 +54,8 @@ func (b *tableBuilder) rebuildTable(network netconfig.Host, cluster *clusterwatc
 		PodCIDRs: network.OwnCIDRs, Inbound: network.HostAccepts, HostRoutes: b.Settings.HostRoutes, Expose: b.Settings.Expose,
 		ClusterDNS: b.ClusterDNS, Domain: b.Domain(), Egress: b.Settings.Egress, KubeletAPI: b.KubeletAPI,
 		HostInbound: b.scope.ReplacesHostIPs(), HostNodePorts: b.Settings.HostNodePorts, DirectEndpoints: b.Settings.DirectEndpoints,
-		HostCIDRs: b.topology.HostCIDRs, PodEndpoints: b.Settings.NetworkPolicy || b.Settings.PreserveSourceIP,
+		HostOnClusterNetwork: b.Settings.HostOnClusterNetwork,
+		HostCIDRs:            b.topology.HostCIDRs, PodEndpoints: b.Settings.NetworkPolicy || b.Settings.PreserveSourceIP,
 	}
 	// Only subnets that overlap a Service CIDR matter. Other subnets change with the host's containers, and must not invalidate the table.
 	for _, subnet := range network.Subnets {

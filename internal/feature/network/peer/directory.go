@@ -8,6 +8,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 
@@ -57,6 +58,8 @@ type Directory struct {
 	byName map[string]*Member
 	// blocks holds the pod CIDRs with their owners, sorted by address and without overlaps.
 	blocks []ownedBlock
+	// leased holds the CIDRs that have a Lease. Their nodes may not have published them yet.
+	leased []netip.Prefix
 }
 
 type ownedBlock struct {
@@ -73,7 +76,7 @@ func NewDirectory(nodes []*v1.Node, leases []*coordinationv1.Lease, pool []netip
 			holders[block] = ptr.Deref(lease.Spec.HolderIdentity, "")
 		}
 	}
-	d := &Directory{byName: map[string]*Member{}}
+	d := &Directory{byName: map[string]*Member{}, leased: slices.Collect(maps.Keys(holders))}
 	for _, node := range slices.SortedFunc(slices.Values(nodes), func(a, b *v1.Node) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	}) {
@@ -118,6 +121,9 @@ func (d *Directory) Owner(addr netip.Addr) *Member {
 	}
 	return d.blocks[index].owner
 }
+
+// Claimed returns the CIDRs that have a Lease or an owner, in no order and with duplicates.
+func (d *Directory) Claimed() []netip.Prefix { return append(d.Others(""), d.leased...) }
 
 // OwnerName returns the name of the node that holds an address, or "".
 func (d *Directory) OwnerName(addr netip.Addr) string {

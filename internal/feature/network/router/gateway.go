@@ -17,6 +17,8 @@ import (
 	"github.com/google/nftables/expr"
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // gatewayLink is the name of a gateway's interface, and of its nftables table, in the namespace of its node.
@@ -35,7 +37,7 @@ func (f *family) gatewayAddresses() (router, node netip.Prefix) {
 // exists only in the gateway's namespace.
 var gatewayErrorSource = netip.MustParsePrefix("fd74:6f6d:626e::5/128")
 
-// Gateway is a router without pods on an ordinary node, which captures the traffic to the pool of all Tombolo hosts. Nothing keeps its
+// Gateway is a router without pods on an ordinary node, which captures the traffic to the pods of all Tombolo hosts. Nothing keeps its
 // namespace alive. The node's TUN device and its routes outlive the process, but a veth in its place does not.
 //
 // It writes no sysctl and mounts nothing, so it works in a container that is not privileged.
@@ -49,8 +51,9 @@ type Gateway struct {
 	// sources are the node's addresses for its own connections to each CIDR of pool.
 	sources map[netip.Prefix]netip.Addr
 	// routed holds the parts of pool that the last Attach has routed into the gateway.
-	routed atomic.Pointer[[]netip.Prefix]
-	lock   io.Closer
+	routed   atomic.Pointer[[]netip.Prefix]
+	attached bool
+	lock     io.Closer
 	// lastHopPort is zero without EnableLastHop.
 	lastHopPort uint16
 }
@@ -148,8 +151,8 @@ func (g *Gateway) replaceLostSources() error {
 	return nil
 }
 
-// Attach routes the pool into the gateway. It is idempotent, and restores what other software has removed.
-func (g *Gateway) Attach() error {
+// Attach routes some CIDRs of the pool into the gateway, and no others. It is idempotent, and restores what other software has removed.
+func (g *Gateway) Attach(cidrs []netip.Prefix) error {
 	if err := g.replaceLostSources(); err != nil {
 		return err
 	}
@@ -162,26 +165,31 @@ func (g *Gateway) Attach() error {
 	}
 	var inner, outer, innerLoopback, routed []netip.Prefix
 	var innerRoutes, outerRoutes, pinned []netlink.Route
-	for _, cidr := range g.pool {
-		f := familyOf(cidr.Addr())
+	for _, pool := range g.pool {
+		f := familyOf(pool.Addr())
 		router, node := f.gatewayAddresses()
-		route := g.routeIntoGateway(cidr)
-		route.Src = g.sources[cidr].AsSlice()
 		inner = append(inner, router)
 		if g.Devices == nil {
 			outer = append(outer, node)
 		}
-		innerRoutes, outerRoutes = append(innerRoutes, via(f.all, node)), append(outerRoutes, route)
+		innerRoutes = append(innerRoutes, via(f.all, node))
 		if f == ipv6 { // the route lets the errors pass a reverse path filter
 			innerLoopback, pinned = append(innerLoopback, gatewayErrorSource), append(pinned, g.routeIntoGateway(gatewayErrorSource))
 		} else {
 			pinned = append(pinned, onLink(node))
 		}
+		toPods := func(cidr netip.Prefix) netlink.Route {
+			route := g.routeIntoGateway(cidr)
+			route.Src = g.sources[pool].AsSlice()
+			return route
+		}
 		// The node's more specific routes into the pool keep their precedence.
-		for _, part := range without(cidr, slices.DeleteFunc(slices.Clone(others), func(p netip.Prefix) bool { return p == cidr })) {
-			route.Dst = IPNet(part)
-			pinned = append(pinned, route)
-			routed = append(routed, part)
+		holes := slices.DeleteFunc(within(pool, others), func(p netip.Prefix) bool { return p == pool })
+		for _, cidr := range within(pool, cidrs) {
+			for _, part := range networkpb.Subtract(cidr, holes) {
+				outerRoutes, pinned = append(outerRoutes, toPods(part)), append(pinned, toPods(part))
+				routed = append(routed, part)
+			}
 		}
 	}
 	if err := g.ensureTable(); err != nil {
@@ -202,11 +210,27 @@ func (g *Gateway) Attach() error {
 	if err := pinRoutes(gatewayLink, pinned); err != nil {
 		return err
 	}
-	if err := configureLink(gatewayLink, nil, outerRoutes); err != nil {
+	if err := syncLinkRoutes(unix.RT_TABLE_MAIN, gatewayLink, outerRoutes); err != nil {
 		return err
 	}
 	g.routed.Store(&routed)
+	g.attached = true
 	return removeHandOverRules()
+}
+
+// within returns the prefixes that lie in cidr.
+func within(cidr netip.Prefix, prefixes []netip.Prefix) []netip.Prefix {
+	return slices.DeleteFunc(slices.Clone(prefixes), func(p netip.Prefix) bool { return !networkpb.Covers([]netip.Prefix{cidr}, p) })
+}
+
+// InheritedCIDRs returns what the previous gateway has left routed into the TUN device.
+func (g *Gateway) InheritedCIDRs() []netip.Prefix {
+	link, err := netlink.LinkByName(gatewayLink)
+	if err != nil {
+		return nil
+	}
+	cidrs, _ := markedRoutes(unix.RT_TABLE_MAIN, link.Attrs().Index) // Attach reports this error
+	return cidrs
 }
 
 // ensureTable adds what is missing of the gateway's table on the node.

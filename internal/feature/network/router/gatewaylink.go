@@ -114,7 +114,7 @@ func (g *Gateway) routeIntoGateway(to netip.Prefix) netlink.Route {
 	return via(to, router)
 }
 
-// checkPoolRoutes fails if the node has its own route to a CIDR of the pool. It removes an earlier gateway's routes to other CIDRs.
+// checkPoolRoutes fails if the node has its own route to a CIDR of the pool.
 func (g *Gateway) checkPoolRoutes() error {
 	own := -1
 	if link, err := netlink.LinkByName(gatewayLink); err == nil {
@@ -125,15 +125,8 @@ func (g *Gateway) checkPoolRoutes() error {
 		return err
 	}
 	for _, route := range routes {
-		to := prefixOf(route.Dst)
-		switch inPool := slices.Contains(g.pool, to); {
-		case inPool && route.LinkIndex != own:
+		if to := prefixOf(route.Dst); slices.Contains(g.pool, to) && route.LinkIndex != own {
 			return errPoolRouted(to)
-		case !inPool && route.LinkIndex == own:
-			route.Flags = 0 // the kernel reports "linkdown", and rejects it in a request
-			if err := netlink.RouteDel(&route); err != nil {
-				return fmt.Errorf("deleting the route to %s: %w", to, err)
-			}
 		}
 	}
 	return nil

@@ -21,7 +21,7 @@ func TestGatewayKeepsItsNodeAcrossARestart(t *testing.T) {
 	start := func() *Gateway {
 		succeed(t, CheckGatewayOwner(first))
 		gateway, err := NewGateway([]netip.Prefix{netip.MustParsePrefix("10.252.0.0/16")})
-		succeed(t, errors.Join(err, gateway.Attach()))
+		succeed(t, errors.Join(err, gateway.Attach(gateway.pool)))
 		return gateway
 	}
 	expectRejection := func(text string) {

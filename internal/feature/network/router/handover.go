@@ -19,11 +19,11 @@ const (
 	handOverTimeout = 5 * time.Minute
 )
 
-// HandOver is like Close, but leaves the TUN device, and rules that drop the traffic to the pool until the next gateway attaches. Clients then retransmit.
+// HandOver is like Close, but leaves the TUN device, and rules that drop the traffic to the hosts' pods until the next gateway attaches. Clients then retransmit.
 // On the default route, a SYN could be rejected, and its conntrack entry would keep a masqueraded source.
 func (g *Gateway) HandOver() error {
 	var err error
-	if len(*g.routed.Load()) > 0 { // otherwise, the rules of the previous gateway stay
+	if g.attached { // otherwise, the rules of the previous gateway stay
 		err = g.addHandOverRules()
 	}
 	if g.Devices == nil {

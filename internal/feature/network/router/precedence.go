@@ -12,8 +12,6 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 	"k8s.io/utils/ptr"
-
-	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // Tombolo's routes must take precedence over the ip rules of other software. A rule at a very low priority would achieve that, but the
@@ -26,6 +24,11 @@ import (
 // pinRoutes makes routes the only unicast routes of an interface in the local table. A route's gateway must be covered by an earlier
 // entry.
 func pinRoutes(name string, routes []netlink.Route) error {
+	return syncLinkRoutes(unix.RT_TABLE_LOCAL, name, routes)
+}
+
+// syncLinkRoutes makes routes the only marked routes of an interface in a table.
+func syncLinkRoutes(table int, name string, routes []netlink.Route) error {
 	link, err := netlink.LinkByName(name)
 	if err != nil {
 		return fmt.Errorf("finding interface %s: %w", name, err)
@@ -35,7 +38,7 @@ func pinRoutes(name string, routes []netlink.Route) error {
 	for _, route := range routes {
 		prefixes, byPrefix[prefixOf(route.Dst)] = append(prefixes, prefixOf(route.Dst)), route
 	}
-	return syncRoutes(unix.RT_TABLE_LOCAL, link.Attrs().Index, prefixes, func(p netip.Prefix) netlink.Route {
+	return syncRoutes(table, link.Attrs().Index, prefixes, func(p netip.Prefix) netlink.Route {
 		route, wanted := byPrefix[p]
 		if !wanted {
 			route = netlink.Route{Dst: IPNet(p), Scope: netlink.SCOPE_NOWHERE} // a deletion with this scope matches any
@@ -48,12 +51,6 @@ func pinRoutes(name string, routes []netlink.Route) error {
 // onLink returns the route to the subnet of an interface's address.
 func onLink(address netip.Prefix) netlink.Route {
 	return netlink.Route{Dst: IPNet(address.Masked()), Scope: netlink.SCOPE_LINK}
-}
-
-// without returns the prefixes that cover cidr except for holes. Holes that are broader than cidr have no effect.
-func without(cidr netip.Prefix, holes []netip.Prefix) []netip.Prefix {
-	holes = slices.DeleteFunc(slices.Clone(holes), func(hole netip.Prefix) bool { return hole.Bits() < cidr.Bits() })
-	return networkpb.Subtract(cidr, holes)
 }
 
 // hostRule is an ip rule of Tombolo in the host's namespace. A zero field matches all packets.

@@ -114,7 +114,7 @@ func TestEachFeatureProbesTheExpressionsOfItsRules(t *testing.T) {
 	gateway, err := NewGateway([]netip.Prefix{cidr})
 	succeed(t, err)
 	succeed(t, gateway.EnableLastHop(8471))
-	succeed(t, gateway.Attach())
+	succeed(t, gateway.Attach(gateway.pool))
 	succeed(t, gateway.addHandOverRules())
 	succeed(t, gateway.Do(func() error { // the timeout policies are optional
 		return applyRules(func(conn *nftables.Conn) { deleteTable(conn, "timeouts") })

@@ -29,7 +29,7 @@ func TestRepairsAndForeignDeletionsAreNoRemovals(t *testing.T) {
 	repair := func() {
 		r, err := Ensure(config)
 		succeed(t, err)
-		succeed(t, errors.Join(r.SetHostRoutes([]netip.Prefix{netip.MustParsePrefix("10.96.0.0/16")}), gateway.Attach(), r.Close()))
+		succeed(t, errors.Join(r.SetHostRoutes([]netip.Prefix{netip.MustParsePrefix("10.96.0.0/16")}), gateway.Attach(gateway.pool), r.Close()))
 	}
 	repair()
 	conn, err := mdnetlink.Dial(unix.NETLINK_ROUTE, &mdnetlink.Config{Groups: removalGroups})

@@ -32,7 +32,9 @@ func (x *Index) merge() *Table {
 		Domain:       b.Domain,
 		DnsServers:   b.ClusterDNS,
 		HostRoutes:   b.HostRoutes,
-		SitePeers:    b.Site,
+
+		HostOnClusterNetwork: b.HostOnClusterNetwork,
+		SitePeers:            b.Site,
 	}
 	if b.HostRoutes {
 		t.Cluster.NodeAddresses = networkpb.Strings(x.nodePods)

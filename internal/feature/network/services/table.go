@@ -38,6 +38,8 @@ type Input struct {
 	Inbound  bool
 	// HostRoutes gives the host's own network namespace the cluster network.
 	HostRoutes bool
+	// HostOnClusterNetwork is passed to the host.
+	HostOnClusterNetwork bool
 	// Pods, and the NodePorts and kubelet APIs of Nodes, are reachable by address. Both are empty unless the cluster's owner allows that.
 	Pods  *podindex.Index
 	Nodes []*v1.Node

@@ -7,6 +7,8 @@
 // the records of local Services, from expired cache entries, and through the host's resolver, in that order. Any other query for a name
 // that may exist gets SERVFAIL, which clients retry.
 //
+// An answer lacks the addresses of the cluster's pods that lie in the host's subnets, because a client would reach another device there.
+//
 // The node reports each Service that is created, deleted or given another ClusterIP. The cache therefore serves a ClusterIP, and a miss of
 // the search path, until its TTL ends or its Service changes. The node does not report the pods behind a name, so the cache serves every
 // other cluster name and each reverse name for only volatileTTL. Clients always get the TTL of the cluster DNS.

@@ -73,6 +73,7 @@ func (r *Resolver) ServeDNS(w dns.ResponseWriter, query *dns.Msg) {
 	server, _ := netip.ParseAddrPort(w.LocalAddr().String())
 	answer, result := r.resolve(query, tunnel.Target{Source: source, Destination: server})
 	r.opts.Count(result)
+	answer = r.opts.Zone().withoutShadowed(answer)
 	answer.Id, answer.Question, answer.Response, answer.RecursionDesired = query.Id, query.Question, true, query.RecursionDesired
 	size := dns.MinMsgSize
 	if edns := query.IsEdns0(); edns != nil {

@@ -4,8 +4,6 @@
 package clusterwatch
 
 import (
-	"context"
-	"encoding/json"
 	"maps"
 	"net/netip"
 	"slices"
@@ -68,32 +66,6 @@ func (w *Watch) hostCIDRsOf(nodes []*v1.Node, directory *peer.Directory) service
 		}
 	}
 	return hosts
-}
-
-// PublishedCIDRs returns the pod CIDRs in the other Nodes' peer annotations, unchecked. It returns none if the settings need no watch on
-// Nodes, or if RBAC denies that or the one on Leases. It starts them even if Start has not, so that a host cannot avoid the check by
-// declining the cluster network.
-func (w *Watch) PublishedCIDRs(ctx context.Context) (cidrs []netip.Prefix, _ error) {
-	if w.Settings.Mode == netconfig.Off || !w.Settings.WatchesNodes() {
-		return nil, nil
-	}
-	if w.nodes == nil {
-		if err := w.startPeers(ctx); err != nil || w.nodes == nil {
-			return nil, err
-		}
-	}
-	waiting, cancel := context.WithTimeout(ctx, w.APITimeout())
-	defer cancel()
-	if err := w.nodes.AwaitSync(waiting); err != nil {
-		return nil, err
-	}
-	for name, node := range *w.nodes.Snapshot() {
-		var record peer.Record
-		if name != w.NodeName && json.Unmarshal([]byte(node.Annotations[networkpb.AnnotationPeer]), &record) == nil {
-			cidrs = append(cidrs, record.PodCIDRs[:min(len(record.PodCIDRs), 2)]...)
-		}
-	}
-	return cidrs, nil
 }
 
 // Directory returns the Tombolo nodes as of the last ReadTopology. It is safe for concurrent use.

@@ -65,6 +65,8 @@ type Settings struct {
 	// BuiltInPolicyOnly limits NetworkPolicy to the built-in pod network. Otherwise, the node also filters what it relays for a host's own
 	// CNI.
 	BuiltInPolicyOnly bool
+	// HostOnClusterNetwork means that the cluster's pods in the host's subnets are really there.
+	HostOnClusterNetwork bool
 	// Egress holds the destinations outside the cluster that the node dials for pods.
 	Egress []services.Egress
 	// HostInbound makes hostNetwork pods reachable from the cluster, and HostNodePorts serves NodePorts at the host's addresses.

@@ -55,8 +55,8 @@ type Claimer struct {
 	claimedAt time.Time
 }
 
-// Published returns the pod CIDRs that the other Nodes publish. They matter because a CIDR from --pod-cidr has no Lease.
-type Published func() ([]netip.Prefix, error)
+// Published returns the addresses that the cluster uses without a Lease.
+type Published func() (clusterwatch.Used, error)
 
 // PodCIDRs returns the CIDRs for the built-in pod network, or none to keep the installed ones. It calls published only to claim a block.
 func (c *Claimer) PodCIDRs(ctx context.Context, host *networkpb.InspectResponse, published Published) ([]string, error) {
@@ -126,7 +126,8 @@ func isOwner(node *v1.Node, lease *coordinationv1.Lease) bool {
 }
 
 // claimBlocks returns one block per IP family that is unique in the cluster and overlaps neither the Service CIDRs, the CIDRs that
-// other Nodes publish, nor the host's subnets and routes. It prefers the blocks that the host already uses.
+// other Nodes publish, nor the host's subnets and routes. It prefers the blocks that the host already uses. Any other block also avoids
+// the ordinary nodes, their pods and --egress-cidrs, because the gateways would hide them.
 func claimBlocks(
 	ctx context.Context, client kubernetes.Interface, node *v1.Node, settings *netconfig.Settings, host *networkpb.InspectResponse,
 	published Published,
@@ -152,10 +153,7 @@ func claimBlocks(
 			}
 		}
 	}
-	inUse := sync.OnceValues(func() ([]netip.Prefix, error) {
-		others, err := published()
-		return append(others, serviceCIDRs...), err
-	})
+	inUse := sync.OnceValues(published)
 	c := &claim{node: node.UID}
 	for _, cidr := range effectivePool(settings.Pool, serviceCIDRs, host.GetIpv6()) {
 		own := slices.DeleteFunc(slices.Clone(held), func(block netip.Prefix) bool { return !cidr.Overlaps(block) })
@@ -164,7 +162,11 @@ func claimBlocks(
 				return false, nil
 			}
 			used, err := inUse()
-			return !slices.ContainsFunc(used, block.Overlaps), err
+			avoided := slices.Concat(used.ByHosts, serviceCIDRs)
+			if !slices.Contains(current, block) { // the host's pods keep their addresses
+				avoided = slices.Concat(avoided, used.ByOrdinaryNodes, egressWithin(cidr, settings))
+			}
+			return !slices.ContainsFunc(avoided, block.Overlaps), err
 		}
 		block, err := c.claimOne(ctx, client, node, taken, candidates(cidr, node.Name, current, slices.Concat(subnets, serviceCIDRs)), mayClaim)
 		switch {
@@ -176,11 +178,21 @@ func claimBlocks(
 			return nil, fmt.Errorf("the Node may hold no more blocks than %v, and each overlaps a subnet of the host: delete their Leases in %s, or set --pod-cidr: %w",
 				own, v1.NamespaceNodeLease, errdefs.ErrResourceExhausted)
 		default:
-			return nil, fmt.Errorf("every block of %s is claimed, or overlaps a Service CIDR or a subnet of the host: delete unused Nodes, or set another --pod-network-pool: %w",
+			return nil, fmt.Errorf("every block of %s is claimed, or overlaps the cluster's addresses or a subnet of the host: delete unused Nodes, or set another --pod-network-pool: %w",
 				cidr, errdefs.ErrResourceExhausted)
 		}
 	}
 	return c, nil
+}
+
+// egressWithin omits a CIDR that covers the whole pool, such as 10.0.0.0/8, because it says nothing about any one block.
+func egressWithin(pool netip.Prefix, settings *netconfig.Settings) (cidrs []netip.Prefix) {
+	for _, egress := range settings.Egress {
+		if egress.CIDR.Bits() > pool.Bits() {
+			cidrs = append(cidrs, egress.CIDR)
+		}
+	}
+	return cidrs
 }
 
 // claimOne returns the first candidate pod CIDR whose Lease the node already holds or succeeds in creating, or else an invalid prefix.

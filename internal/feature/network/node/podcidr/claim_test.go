@@ -18,7 +18,9 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/clusterwatch"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
@@ -35,7 +37,7 @@ func node(name string, uid types.UID) *v1.Node {
 	return &v1.Node{Name: name, UID: uid}
 }
 
-func nonePublished() ([]netip.Prefix, error) { return nil, nil }
+func nonePublished() (clusterwatch.Used, error) { return clusterwatch.Used{}, nil }
 
 func mustClaim(t *testing.T, client *fake.Clientset, n *v1.Node, host *report) *claim {
 	t.Helper()
@@ -159,4 +161,22 @@ func TestPodCIDRClaimIsVerifiedByName(t *testing.T) {
 		t.Fatal(err)
 	}
 	requireValid("without the Lease", own, host, false)
+}
+
+func TestFirstClaimAvoidsWhatTheGatewaysWouldHide(t *testing.T) {
+	settings := &netconfig.Settings{Pool: smallPool}
+	for _, cidr := range []string{"10.0.0.0/8", "10.251.0.7/32"} {
+		settings.Egress = append(settings.Egress, services.Egress{CIDR: netip.MustParsePrefix(cidr)})
+	}
+	used := func() (clusterwatch.Used, error) {
+		return clusterwatch.Used{ByOrdinaryNodes: []netip.Prefix{netip.MustParsePrefix("10.251.1.9/32"), netip.MustParsePrefix("10.251.3.0/25")}}, nil
+	}
+	for _, name := range []string{"a", "b", "c", "d"} {
+		for want, host := range map[string]*report{"10.251.2.0/24": {}, "10.251.1.0/24": {PodCidrs: []string{"10.251.1.0/24"}}} {
+			c, err := claimBlocks(t.Context(), cluster(), node(name, "1"), settings, host, used)
+			if err != nil || !slices.Equal(networkpb.Strings(c.blocks), []string{want}) {
+				t.Errorf("node %s with the pod CIDRs %v: got %v and %v, want %s", name, host.GetPodCidrs(), c, err, want)
+			}
+		}
+	}
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/lbgate"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
@@ -29,6 +30,8 @@ const (
 	ReasonUnreachable = "UnreachableFromCluster"
 	// ReasonNoHostRoutes is the reason of the event on a hostNetwork pod that asks for the cluster DNS but cannot reach the cluster.
 	ReasonNoHostRoutes = "ClusterUnreachable"
+	// ReasonLoadBalancer is the reason of the event on a pod that a cloud's load balancer targets by its IP.
+	ReasonLoadBalancer = "UnreachableFromLoadBalancer"
 
 	hostInboundRemedy = "the host needs the built-in pod network, and allow.network.inbound and " +
 		"allow.network.hostInbound if it has a policy"
@@ -37,6 +40,7 @@ const (
 
 var eventPrefixes = map[string]string{
 	ReasonUnreachable:                   "unreachable-",
+	ReasonLoadBalancer:                  "load-balancer-",
 	ReasonNoHostRoutes:                  "no-host-routes-",
 	agents.ReasonNetworksMissing:        "networks-",
 	ReasonNameserverUnreachable:         "nameserver-",
@@ -96,6 +100,10 @@ func (p *Pods) podWarnings(network netconfig.Host, table *services.Table) map[po
 		ref := referenceTo(pod)
 		if agents.LacksNetworks(pod) && !network.ExternalCNI {
 			found[podWarning{ref, agents.ReasonNetworksMissing}] = agents.MissingNetworksMessage
+		}
+		if gate := lbgate.Of(pod); gate != "" && !network.ExternalCNI {
+			found[podWarning{ref, ReasonLoadBalancer}] = "This pod has the readiness gate " + gate + ", but that load balancer cannot " +
+				"reach a pod on a host: keep the pod on ordinary nodes, or put an Ingress controller on them in between"
 		}
 		if p.Settings.NetworkPolicy && !pod.Spec.HostNetwork && len(pod.Labels) > podindex.MaxLabels {
 			found[podWarning{ref, networkpb.ReasonNetworkPolicyFailed}] = fmt.Sprintf("This pod has more than %d labels, so no "+

@@ -51,3 +51,14 @@ func TestOnlyTheNodesOwnPodsGetEvents(t *testing.T) {
 		t.Errorf("there are %d warnings, want one for each of the node's pods", len(found))
 	}
 }
+
+func TestTargetOfALoadBalancerGetsAnEvent(t *testing.T) {
+	for gate, want := range map[v1.PodConditionType]bool{"target-health.elbv2.k8s.aws/web": true, "example.com/warm": false} {
+		pod := &v1.Pod{Spec: v1.PodSpec{ReadinessGates: []v1.PodReadinessGate{{ConditionType: gate}}}}
+		env := &netconfig.Env{Settings: &netconfig.Settings{}, Pods: func() []*v1.Pod { return []*v1.Pod{pod} }}
+		found := (&Pods{Env: env}).podWarnings(netconfig.Host{}, &services.Table{})
+		if _, got := found[podWarning{referenceTo(pod), ReasonLoadBalancer}]; got != want {
+			t.Errorf("with the gate %s, the warnings are %v", gate, found)
+		}
+	}
+}
