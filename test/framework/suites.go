@@ -38,7 +38,7 @@ func Suites() []Suite {
 		{Name: "failover", Parallel: 6, Alone: true, Long: true, Artifacts: helm(kubectlPlugin)},
 		{Name: "brokenhost", Parallel: 3, Alone: true, Long: true, Artifacts: helm(kubectlPlugin, last, releases["0.8"])},
 		{Name: "release", Parallel: 4, Alone: true, Long: true, Artifacts: helm(kubectlPlugin, last)},
-		{Name: "cilium", Parallel: 1, Alone: true, Long: true, OwnTarget: true, Artifacts: helm()},
+		{Name: "cilium", Parallel: 1, Alone: true, Long: true, OwnTarget: true, Artifacts: helm(kubectlPlugin)},
 		{Name: "timing", Parallel: 8, Alone: true, Artifacts: basic(NetprobeBinary)},
 		{Name: "testbed", Alone: true, Dirs: []string{"test/testbed", "test/nodes", "test/fakecri", "test/vm"}},
 		{Name: "autoscale", Parallel: 8, Heavy: true, Artifacts: helm(kubectlPlugin, samplePluginImage, last)},

@@ -136,6 +136,7 @@ func (c cilium) startNode(ctx context.Context, host *testbed.Host, operator *tes
 		return nil, err
 	}
 	agent, err := c.run(ctx, host, "cilium-agent", "cilium", "--cgroup-root="+cgroupRoot, "--procfs=/proc",
+		"--ip-masq-agent-config-path="+filepath.Join(c.configDir(masqueradeConfig), "config"),
 		"--write-cni-conf-when-ready="+filepath.Join(host.CNIConfDir(), "05-cilium.conflist"), "--disable-envoy-version-check")
 	if err != nil {
 		return nil, err
@@ -164,7 +165,7 @@ func (c cilium) run(ctx context.Context, host *testbed.Host, program, account st
 	}
 	const withClang = `PATH=/var/lib/cilium/bin:$PATH exec "$@"`
 	cmd := host.Command(context.WithoutCancel(ctx), "sh", "-c", withClang, "sh",
-		program, "--config-dir="+c.configDir(), "--k8s-kubeconfig-path="+kubeconfig)
+		program, "--config-dir="+c.configDir(ciliumConfig), "--k8s-kubeconfig-path="+kubeconfig)
 	cmd.Args = append(cmd.Args, flags...)
 	cmd.Env = append(cmd.Env, "K8S_NODE_NAME="+host.Name(), "CILIUM_K8S_NAMESPACE="+metav1.NamespaceSystem)
 	return host.Run(program, cmd)

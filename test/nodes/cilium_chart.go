@@ -20,6 +20,12 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
+// The chart's ConfigMaps.
+const (
+	ciliumConfig     = "cilium-config"
+	masqueradeConfig = "ip-masq-agent"
+)
+
 // ciliumSources returns the directory of the pinned Go module, which also has the chart and the BPF sources.
 func ciliumSources(ctx context.Context, cluster *testbed.Cluster) (string, error) {
 	if _, err := os.Stat(filepath.Join(cluster.Bin(), "cilium-agent")); err != nil {
@@ -54,8 +60,10 @@ func (c cilium) values(hosts []*testbed.Host) ([]string, error) {
 	case CiliumWithoutKubeProxy:
 		return append(values, "kubeProxyReplacement=true", "bpf.masquerade=true"), nil
 	case CiliumNative:
-		return append(values, "kubeProxyReplacement=true", "bpf.masquerade=true", "devices={eth0,tombolo-gw}", "routingMode=native",
-			"autoDirectNodeRoutes=true", "ipv4NativeRoutingCIDR="+covering(hosts[0].PodCIDR(), hosts[1].PodCIDR()).String()), nil
+		return append(values, "kubeProxyReplacement=true", "bpf.masquerade=true", "routingMode=native", "autoDirectNodeRoutes=true",
+			"ipv4NativeRoutingCIDR="+covering(hosts[0].PodCIDR(), hosts[1].PodCIDR()).String(),
+			"devices={eth0,tombolo-gw}", "ipMasqAgent.enabled=true", "ipMasqAgent.config.masqLinkLocal=true",
+			"ipMasqAgent.config.nonMasqueradeCIDRs={"+testbed.TomboloPool().String()+"}"), nil
 	default:
 		return nil, fmt.Errorf("mode %q: must be %s, %s or %s", c.mode, CiliumDefault, CiliumWithoutKubeProxy, CiliumNative)
 	}
@@ -98,22 +106,27 @@ func (c cilium) applyChart(ctx context.Context, hosts []*testbed.Host) error {
 	if out, err := create.CombinedOutput(); err != nil {
 		return fmt.Errorf("creating its objects: %w\n%s", err, out)
 	}
-	return c.writeConfig(ctx)
+	if c.mode == CiliumNative {
+		if err := c.writeConfig(ctx, masqueradeConfig); err != nil {
+			return err
+		}
+	}
+	return c.writeConfig(ctx, ciliumConfig)
 }
 
-// configDir has one file for each key of Cilium's ConfigMap.
-func (c cilium) configDir() string { return filepath.Join(c.cluster.StateDir(), "cilium-config") }
+// configDir has one file for each key of a ConfigMap.
+func (c cilium) configDir(name string) string { return filepath.Join(c.cluster.StateDir(), name) }
 
-func (c cilium) writeConfig(ctx context.Context) error {
-	config, err := c.cluster.Client().CoreV1().ConfigMaps(metav1.NamespaceSystem).Get(ctx, "cilium-config", metav1.GetOptions{})
+func (c cilium) writeConfig(ctx context.Context, name string) error {
+	config, err := c.cluster.Client().CoreV1().ConfigMaps(metav1.NamespaceSystem).Get(ctx, name, metav1.GetOptions{})
 	if err != nil {
 		return err
 	}
-	if err := os.Mkdir(c.configDir(), 0o755); err != nil {
+	if err := os.Mkdir(c.configDir(name), 0o755); err != nil {
 		return err
 	}
 	for key, value := range config.Data {
-		if err := os.WriteFile(filepath.Join(c.configDir(), key), []byte(value), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(c.configDir(name), key), []byte(value), 0o644); err != nil {
 			return err
 		}
 	}

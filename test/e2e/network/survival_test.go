@@ -30,16 +30,19 @@ const (
 )
 
 // holdScript has a checksummed transfer in each direction, a UDP session, an idle connection and paused downloads.
-// None of them reconnects. Once the mark "release" exists, it checks them, and exits with the result.
+// None of them reconnects. It checks the downloads once the mark "resume" exists, and the others and the whole result at the mark "release".
 const holdScript = `cd /marks; name=%[1]s; address=%[2]s
 	until ./netprobe name tcp $address 1; do sleep 1; done
 	released() { until [ -e release ]; do sleep 1; done; }
 	released | ./netprobe stream-up $address > $name-up & up=$!
 	released | ./netprobe stream-down $address > $name-down & down=$!
 	./netprobe datagrams $address > $name-udp &
+	./netprobe pause $address 0 > $name-idle & idle=$!
 	./netprobe pause $address %[3]d > $name-load & load=$!
-	released; kill $load
-	wait $up && wait $down && wait $load && grep -q ^verified $name-up && grep -q ^verified $name-down`
+	until [ -e resume ]; do sleep 1; done
+	kill $load; wait $load && echo resumed >> $name-load || exit 1
+	released; kill $idle
+	wait $up && wait $down && wait $idle && grep -q ^verified $name-up && grep -q ^verified $name-down`
 
 // sqlScript reports the database's time in one session, and exits if that ends.
 const sqlScript = `until %[1]s/pg_isready -h %[2]s; do sleep 1; done
@@ -86,7 +89,11 @@ func TestConnectionsOutliveTombolosProcesses(t *testing.T) {
 			framework.Must(t, s.Victim.Uncordon(t.Context()))
 			framework.Must(t, s.Survivor.Drain(t.Context(), testpool.NodePodSelector))
 		}},
+		// A receiver's kernel drops the last segment of a few paused downloads. Linux then ends them after 4 minutes without a reply to
+		// its retransmissions, which are 2 minutes apart, so they would not outlast the outage on any network.
+		{"resuming the downloads", s.resumeDownloads},
 		{"outage", func() {
+			s.requireNoRefusal() // the outage leaves the host's Service without endpoints
 			testnet.SetLinkCut(s.hosts[0], "-I")
 			time.Sleep(longOutage)
 			testnet.SetLinkCut(s.hosts[0], "-D")
@@ -110,9 +117,6 @@ func TestConnectionsOutliveTombolosProcesses(t *testing.T) {
 			}
 			return poll.ErrNotYet
 		})
-		if log := s.ReadMark(h.Name + "-udp"); strings.Contains(log, "refused") {
-			t.Errorf("the UDP session of pod %s was refused", h.Name)
-		}
 	}
 }
 
@@ -152,10 +156,34 @@ func startSurvival(t *testing.T) *survival {
 	hold(s.Fixture, "on-host", "on-host", 1)
 	hold(s.hosts[1], "on-host", "on-host", 1)
 	for _, h := range s.holders {
-		poll.Until(t, recoveryTimeout, "the connections of pod "+h.Name, func() bool { return s.MarkLines(h.Name+"-load") > 0 })
+		poll.Until(t, recoveryTimeout, "the connections of pod "+h.Name, func() bool {
+			return s.MarkLines(h.Name+"-load") > 0 && s.MarkLines(h.Name+"-idle") > 0
+		})
 	}
 	s.awaitTraffic("the start")
 	return s
+}
+
+func (s *survival) resumeDownloads() {
+	s.Helper()
+	s.PutMark("resume")
+	for _, h := range s.holders {
+		poll.Until(s.T, 2*recoveryTimeout, "the downloads of pod "+h.Name, func() bool {
+			if s.Kubectl("get", "pod", h.Name, "--output=jsonpath={.status.phase}") == string(v1.PodFailed) {
+				s.Fatalf("pod %s has failed: %s", h.Name, s.Kubectl("logs", h.Name))
+			}
+			return s.MarkLines(h.Name+"-load") > 1
+		})
+	}
+}
+
+func (s *survival) requireNoRefusal() {
+	s.Helper()
+	for _, h := range s.holders {
+		if strings.Contains(s.ReadMark(h.Name+"-udp"), "refused") {
+			s.Errorf("the UDP session of pod %s was refused", h.Name)
+		}
+	}
 }
 
 func (s *survival) helmUpgrade(set ...string) {

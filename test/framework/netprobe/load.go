@@ -24,6 +24,8 @@ const (
 	bulkChunk     = 32 << 10
 	// bulkMinimum is how much each bulk flow transfers, next to the other flows, before load reports that it is loaded.
 	bulkMinimum = 8 << 20
+	// maxRetransmitDelay is Linux's. A download that was paused for minutes can have to wait for a retransmission.
+	maxRetransmitDelay = 2 * time.Minute
 )
 
 // load opens the flows and prints "loaded". On SIGTERM it checks that none has failed.
@@ -101,7 +103,11 @@ func pause(ctx context.Context, address string, downloads int) error {
 	fmt.Println("loaded")
 	<-ctx.Done()
 	idleErr := checkAll(idle, echoByte)
-	return errors.Join(idleErr, checkAll(paused, func(conn *net.TCPConn) error { return errors.Join(resume(conn), conn.Close()) }))
+	return errors.Join(idleErr, checkAll(paused, func(conn *net.TCPConn) error {
+		deadlineErr := conn.SetDeadline(time.Now().Add(maxRetransmitDelay + dialTimeout))
+		resumeErr := resume(conn)
+		return errors.Join(deadlineErr, resumeErr, conn.Close())
+	}))
 }
 
 func openAll(address string, n int, r request) ([]*net.TCPConn, error) {
