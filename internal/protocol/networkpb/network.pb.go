@@ -1071,10 +1071,10 @@ type Cluster struct {
 	// The addresses outside service_cidrs at which pods also query the cluster DNS, such as that of NodeLocal DNSCache. The host adds those
 	// that it accepts to ConfigureResponse.dns_servers.
 	DnsAliases []string `protobuf:"bytes,15,rep,name=dns_aliases,json=dnsAliases,proto3" json:"dns_aliases,omitempty"`
-	// Whether the cluster's pods in the host's subnets are really there. Otherwise, the host omits their addresses from DNS answers.
-	HostOnClusterNetwork bool `protobuf:"varint,16,opt,name=host_on_cluster_network,json=hostOnClusterNetwork,proto3" json:"host_on_cluster_network,omitempty"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	// The addresses of ordinary nodes' pods that lie in the host's subnets, and that the host omits from DNS answers.
+	ShadowedAddresses []string `protobuf:"bytes,16,rep,name=shadowed_addresses,json=shadowedAddresses,proto3" json:"shadowed_addresses,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *Cluster) Reset() {
@@ -1212,11 +1212,11 @@ func (x *Cluster) GetDnsAliases() []string {
 	return nil
 }
 
-func (x *Cluster) GetHostOnClusterNetwork() bool {
+func (x *Cluster) GetShadowedAddresses() []string {
 	if x != nil {
-		return x.HostOnClusterNetwork
+		return x.ShadowedAddresses
 	}
-	return false
+	return nil
 }
 
 // SitePeer is another host of the same site network.
@@ -2634,7 +2634,7 @@ const file_network_proto_rawDesc = "" +
 	"\tAddresses\x12\x12\n" +
 	"\x04pods\x18\x01 \x03(\tR\x04pods\x12\x12\n" +
 	"\x04cidr\x18\x02 \x01(\tR\x04cidr\x12\x16\n" +
-	"\x06except\x18\x03 \x03(\tR\x06except\"\xdc\x05\n" +
+	"\x06except\x18\x03 \x03(\tR\x06except\"\xd4\x05\n" +
 	"\aCluster\x12#\n" +
 	"\rservice_cidrs\x18\x01 \x03(\tR\fserviceCidrs\x12-\n" +
 	"\x12endpoint_addresses\x18\x02 \x03(\tR\x11endpointAddresses\x12G\n" +
@@ -2655,8 +2655,8 @@ const file_network_proto_rawDesc = "" +
 	"site_peers\x18\r \x03(\v2\x1c.tombolo.network.v1.SitePeerR\tsitePeers\x12%\n" +
 	"\x0enode_addresses\x18\x0e \x03(\tR\rnodeAddresses\x12\x1f\n" +
 	"\vdns_aliases\x18\x0f \x03(\tR\n" +
-	"dnsAliases\x125\n" +
-	"\x17host_on_cluster_network\x18\x10 \x01(\bR\x14hostOnClusterNetwork\"U\n" +
+	"dnsAliases\x12-\n" +
+	"\x12shadowed_addresses\x18\x10 \x03(\tR\x11shadowedAddresses\"U\n" +
 	"\bSitePeer\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\x12\x1b\n" +

@@ -87,8 +87,12 @@ func taintWarning(key string, nodes []*v1.Node, pods []v1.Pod) []diagnostics.Fin
 	for _, node := range nodes {
 		names = append(names, node.Name)
 	}
+	target := "-l " + labelVirtualNode
+	if len(names) <= namesPerWarning {
+		target = strings.Join(names, " ")
+	}
 	message := fmt.Sprintf("the taint %s keeps new pods off %s; %s", key, abbreviate(names), originOfTaint(key, nodes[0]))
-	return checkTaints.Warn(message, "unless that is intended, run: kubectl taint nodes -l "+labelVirtualNode+" "+key+"-")
+	return checkTaints.Warn(message, "unless that is intended, run: kubectl taint nodes "+target+" "+key+"-")
 }
 
 // originOfTaint can only name the last writer of an unknown taint, because the API server tracks the list as a whole.

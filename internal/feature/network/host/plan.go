@@ -49,7 +49,8 @@ func makePlan(cluster *networkpb.Cluster, l *lists, host surroundings) (*plan, e
 	cidrs, cidrErr := networkpb.Parse(cluster.GetServiceCidrs(), netip.ParsePrefix)
 	servers, serverErr := networkpb.Parse(cluster.GetDnsServers(), netip.ParseAddr)
 	nodes, nodeErr := networkpb.Parse(cluster.GetNodeAddresses(), netip.ParseAddr)
-	if err := errors.Join(cidrErr, serverErr, nodeErr); err != nil {
+	shadowed, shadowedErr := networkpb.Parse(cluster.GetShadowedAddresses(), netip.ParseAddr)
+	if err := errors.Join(cidrErr, serverErr, nodeErr, shadowedErr); err != nil {
 		return nil, err
 	}
 	p := &plan{lists: l}
@@ -74,9 +75,7 @@ func makePlan(cluster *networkpb.Cluster, l *lists, host surroundings) (*plan, e
 	if err := errors.Join(p.addPorts(cluster.GetPorts(), host), p.addKubelet(cluster.GetKubeletAddresses(), host), p.addZone(cluster, cidrs)); err != nil {
 		return nil, err
 	}
-	if !cluster.GetHostOnClusterNetwork() {
-		p.hideShadowedPods(services, host)
-	}
+	p.hideShadowedPods(shadowed)
 	for _, local := range cluster.GetLocalServices() {
 		service, err := parseService(local)
 		// The flows to a backend that is not captured would leave by the host's default route.
@@ -122,38 +121,14 @@ func (p *plan) addZone(cluster *networkpb.Cluster, serviceCIDRs []netip.Prefix) 
 	return nil
 }
 
-// hideShadowedPods keeps DNS from sending a client to a device that has the address of one of the cluster's pods. services are captured
-// although they lie in a subnet.
-func (p *plan) hideShadowedPods(services []netip.Prefix, host surroundings) {
-	shadowed := slices.Concat(p.lists.pods.inSubnets(host), p.lists.endpoints.inSubnets(host))
-	if len(shadowed) == 0 {
+// hideShadowedPods keeps DNS from sending a client to a device that has the address of one of the cluster's pods.
+func (p *plan) hideShadowedPods(addresses []netip.Addr) {
+	if len(addresses) == 0 {
 		return
 	}
-	for _, prefix := range shadowed {
-		p.zone.Shadowed = append(p.zone.Shadowed, networkpb.Subtract(prefix, services)...)
-	}
-	slices.SortFunc(p.zone.Shadowed, netip.Prefix.Compare)
+	p.zone.Shadowed = slices.SortedFunc(slices.Values(addresses), netip.Addr.Compare)
 	p.warn(networkpb.ReasonOverlap, "DNS omits the addresses of the cluster's pods that lie in the host's subnets, and fails for a name that "+
 		"has no other: renumber the subnets, or if the host is on the cluster's own network, set --host-on-cluster-network")
-}
-
-// inSubnets returns the parts of the list that lie in the host's subnets.
-func (list *prefixList) inSubnets(host surroundings) (parts []netip.Prefix) {
-	if !slices.ContainsFunc(host.subnets, func(subnet netip.Prefix) bool { return list.obstacles[obstacle{subnet: subnet}] > 0 }) {
-		return nil
-	}
-	for prefix := range list.prefixes {
-		for _, subnet := range host.subnets {
-			switch {
-			case !subnet.Overlaps(prefix) || host.obstacleTo(prefix).ignored:
-			case subnet.Bits() > prefix.Bits():
-				parts = append(parts, subnet)
-			default:
-				parts = append(parts, prefix)
-			}
-		}
-	}
-	return parts
 }
 
 func (p *plan) addServiceCIDR(cidr netip.Prefix, host surroundings) {

@@ -47,7 +47,7 @@ func TestPlanFollowsPolicyAndHostNetworks(t *testing.T) {
 		"only Services":         {allowed: "10.96.0.0/12", captured: "10.96.0.0/12", served: true, warnings: []string{denied}},
 		"part of the Services":  {allowed: "10.97.0.0/16 10.244.0.0/16", captured: "10.97.0.0/16 10.244.1.1/32", warnings: []string{denied}},
 		"Services over subnet":  {allowed: all, subnets: "10.96.0.0/24", captured: "10.96.0.0/12 10.244.1.1/32", served: true, warnings: []string{overlap}},
-		"subnet over endpoints": {allowed: all, subnets: "10.244.1.0/24", captured: "10.96.0.0/12", served: true, warnings: []string{overlap, overlap}},
+		"subnet over endpoints": {allowed: all, subnets: "10.244.1.0/24", captured: "10.96.0.0/12", served: true, warnings: []string{overlap}},
 		"pods over Services":    {allowed: all, podCIDRs: "10.100.0.0/24", captured: "10.244.1.1/32", warnings: []string{overlap}},
 		"pods over endpoints":   {allowed: all, podCIDRs: "10.244.1.0/24", captured: "10.96.0.0/12", served: true},
 	} {
@@ -148,17 +148,12 @@ func TestPlanRejectsInvalidState(t *testing.T) {
 	}
 }
 
-func TestPlanHidesOnlyPodsInTheHostsSubnets(t *testing.T) {
-	cluster := &networkpb.Cluster{EndpointAddresses: []string{"192.168.1.57", "192.168.2.9"}, PodCidrs: []string{"172.16.0.0/16"}}
-	host := surroundings{allowed: parsePrefixes("0.0.0.0/0"), subnets: parsePrefixes("192.168.1.0/24 172.16.4.0/24"), routes: netip.Addr.Is4}
-	for onClusterNetwork, want := range map[bool]string{false: "172.16.4.0/24 192.168.1.57/32", true: ""} {
-		cluster.HostOnClusterNetwork = onClusterNetwork
-		p, err := planOf(cluster, host)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !slices.Equal(p.zone.Shadowed, parsePrefixes(want)) || !slices.Equal(p.allPrefixes(), parsePrefixes("192.168.2.9/32")) {
-			t.Errorf("DNS omits %v, want %q; the host captures %v", p.zone.Shadowed, want, p.allPrefixes())
-		}
+func TestPlanHidesShadowedPodsWithAWarning(t *testing.T) {
+	p, err := planOf(&networkpb.Cluster{ShadowedAddresses: []string{"192.168.1.57", "192.168.1.9"}}, surroundings{routes: netip.Addr.Is4})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := networkpb.Strings(p.zone.Shadowed); !slices.Equal(got, []string{"192.168.1.9", "192.168.1.57"}) || len(p.warnings) != 1 {
+		t.Errorf("DNS omits %v, with the warnings %v", got, p.warnings)
 	}
 }

@@ -62,7 +62,7 @@ func (s *state) change(update *networkpb.UpdateRequest) error {
 	cluster := old.Without(update.GetRemoved())
 	proto.Merge(cluster, update.GetAdded())
 	dropLists(cluster)
-	cluster.Domain, cluster.HostRoutes, cluster.HostOnClusterNetwork = old.GetDomain(), old.GetHostRoutes(), old.GetHostOnClusterNetwork()
+	cluster.Domain, cluster.HostRoutes = old.GetDomain(), old.GetHostRoutes()
 	s.request.Cluster, s.request.PodCidrs = cluster, update.GetPodCidrs()
 	if update.GetFilter() != nil {
 		s.request.Filter = update.GetFilter()

@@ -54,14 +54,16 @@ func (b *tableBuilder) rebuildTable(network netconfig.Host, cluster *clusterwatc
 		PodCIDRs: network.OwnCIDRs, Inbound: network.HostAccepts, HostRoutes: b.Settings.HostRoutes, Expose: b.Settings.Expose,
 		ClusterDNS: b.ClusterDNS, Domain: b.Domain(), Egress: b.Settings.Egress, KubeletAPI: b.KubeletAPI,
 		HostInbound: b.scope.ReplacesHostIPs(), HostNodePorts: b.Settings.HostNodePorts, DirectEndpoints: b.Settings.DirectEndpoints,
-		HostOnClusterNetwork: b.Settings.HostOnClusterNetwork,
-		HostCIDRs:            b.topology.HostCIDRs, PodEndpoints: b.Settings.NetworkPolicy || b.Settings.PreserveSourceIP,
+		HostCIDRs: b.topology.HostCIDRs, PodEndpoints: b.Settings.NetworkPolicy || b.Settings.PreserveSourceIP,
 	}
 	// Only subnets that overlap a Service CIDR matter. Other subnets change with the host's containers, and must not invalidate the table.
 	for _, subnet := range network.Subnets {
 		if slices.ContainsFunc(in.ServiceCIDRs, subnet.Overlaps) {
 			in.HostSubnets = append(in.HostSubnets, subnet)
 		}
+	}
+	if !b.Settings.HostOnClusterNetwork {
+		in.ForeignSubnets = network.Subnets
 	}
 	in.OwnPods, _ = b.Statuses()
 	in.DNSAliases = agents.DNSCacheAddresses(b.Pods()...)

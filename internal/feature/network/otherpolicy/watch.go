@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
@@ -32,11 +33,12 @@ const (
 
 // Watch caches the names of the policies.
 type Watch struct {
+	api       kubernetes.Interface
 	discovery rest.Interface
 	client    metadata.Interface
 	clock     clock.Clock
 	logger    *slog.Logger
-	// denied holds the kinds whose denial has been logged.
+	// denied holds the kinds that have been logged as unreadable.
 	denied map[Kind]bool
 
 	mu        sync.Mutex
@@ -50,7 +52,7 @@ type Watch struct {
 // NewWatch returns a Watch, which knows nothing until Run has read the policies.
 func NewWatch(client kubernetes.Interface, clk clock.Clock, logger *slog.Logger) (*Watch, error) {
 	w := &Watch{
-		clock: clk, logger: logger, denied: map[Kind]bool{}, informers: map[Kind]cache.SharedIndexInformer{}, synced: make(chan struct{}),
+		api: client, clock: clk, logger: logger, denied: map[Kind]bool{}, informers: map[Kind]cache.SharedIndexInformer{}, synced: make(chan struct{}),
 	}
 	server, isServer := client.Discovery().RESTClient().(*rest.RESTClient)
 	if !isServer || server == nil { // a fake clientset has no custom resources
@@ -117,7 +119,7 @@ func (w *Watch) discover(ctx context.Context, running *sync.WaitGroup) error {
 	defer cancel()
 	var list metav1.APIGroupList
 	err := w.discovery.Get().AbsPath("/apis").Do(attempt).Into(&list)
-	if err != nil && !isUnreadable(err) {
+	if err = objectcache.ConfirmDenial(attempt, w.api, err); err != nil && !apierrors.IsForbidden(err) {
 		return err
 	}
 	var groups []string
@@ -129,12 +131,13 @@ func (w *Watch) discover(ctx context.Context, running *sync.WaitGroup) error {
 			continue
 		}
 		_, err := w.client.Resource(kind.GroupVersionResource).List(attempt, metav1.ListOptions{Limit: 1})
-		switch {
+		switch err = objectcache.ConfirmDenial(attempt, w.api, err); {
 		case err == nil:
 			w.start(ctx, running, kind)
-		case !isUnreadable(err):
+		case apierrors.IsNotFound(err):
+		case !isUnreadable(kind, err):
 			return err
-		case apierrors.IsForbidden(err) && !w.denied[kind]:
+		case !w.denied[kind]:
 			w.denied[kind] = true
 			w.logger.Warn("Failed to read a kind of network policy, so pods start on hosts although it does not apply there", "error", err)
 		}
@@ -150,9 +153,9 @@ func (w *Watch) discover(ctx context.Context, running *sync.WaitGroup) error {
 	return nil
 }
 
-// isUnreadable includes an aggregated API that is down, which must not stop all pods.
-func isUnreadable(err error) bool {
-	return apierrors.IsForbidden(err) || apierrors.IsNotFound(err) || apierrors.IsServiceUnavailable(err)
+// isUnreadable includes an outage of the only aggregated API, which must not stop all pods.
+func isUnreadable(kind Kind, err error) bool {
+	return apierrors.IsForbidden(err) || kind.Group == calicoAPI && apierrors.IsServiceUnavailable(err)
 }
 
 func (w *Watch) start(ctx context.Context, running *sync.WaitGroup, kind Kind) {

@@ -130,6 +130,14 @@ func TestHeadlessEndpointWithItsOwnAddressIsOpenOnAllPorts(t *testing.T) {
 		wantLookup(t, table, host+":80", host+":80")
 		wantLookup(t, table, host+":22", denied)
 	}
+
+	// Only such an endpoint is shadowed by a subnet that the host gains. The others may be devices in it.
+	index := NewIndex()
+	index.Update(in, nil)
+	in.Services, in.Slices, in.ForeignSubnets = nil, nil, []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}
+	if got := index.Update(in, nil).Cluster.GetShadowedAddresses(); !slices.Equal(got, []string{"10.244.0.5"}) {
+		t.Errorf("DNS omits %v, want only the ordinary node's pod", got)
+	}
 }
 
 func TestHostUsesItsReadyPodsDespiteStaleSlices(t *testing.T) {

@@ -76,6 +76,9 @@ func (x *Index) Update(in Input, deleted []types.NamespacedName) *Table {
 	if x.b.Pods == nil && in.Pods != nil { // merged may lack the internal addresses
 		x.merged = nil
 	}
+	if !slices.Equal(in.ForeignSubnets, x.b.ForeignSubnets) {
+		changed = append(changed, x.headless()...)
+	}
 	all, dependents := x.setInput(in)
 	if all { // the earlier Tables keep their destinations, which match their Peers and PodCIDRs
 		x.merged = nil
@@ -124,6 +127,16 @@ func (x *Index) Update(in Input, deleted []types.NamespacedName) *Table {
 		}
 	}
 	return &table
+}
+
+// headless returns the headless Services that have endpoints on other nodes.
+func (x *Index) headless() (names []types.NamespacedName) {
+	for name, p := range x.parts {
+		if len(p.endpointPorts) > 0 {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // readdressed returns the DNS names of the known Services whose ClusterIPs differ in changed, as after kubectl replace --force.
@@ -200,6 +213,7 @@ func (x *Index) setInput(in Input) (all, dependents bool) {
 func (b *builder) environment() builder {
 	e := builder{Input: b.Input, site: b.site, ordinary: b.ordinary, machines: b.machines, tombolo: b.tombolo}
 	e.Site, e.Pods, e.CapturedPods, e.Nodes, e.Machines, e.OwnPods = nil, nil, nil, nil, nil, nil
+	e.ForeignSubnets = nil
 	return e
 }
 

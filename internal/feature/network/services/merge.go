@@ -32,9 +32,7 @@ func (x *Index) merge() *Table {
 		Domain:       b.Domain,
 		DnsServers:   b.ClusterDNS,
 		HostRoutes:   b.HostRoutes,
-
-		HostOnClusterNetwork: b.HostOnClusterNetwork,
-		SitePeers:            b.Site,
+		SitePeers:    b.Site,
 	}
 	if b.HostRoutes {
 		t.Cluster.NodeAddresses = networkpb.Strings(x.nodePods)
@@ -78,6 +76,7 @@ func (t *Table) include(other *Table) {
 	to.LocalServices = append(to.LocalServices, from.LocalServices...)
 	to.ServiceRecords = append(to.ServiceRecords, from.ServiceRecords...)
 	to.Ports = append(to.Ports, from.Ports...)
+	to.ShadowedAddresses = append(to.ShadowedAddresses, from.ShadowedAddresses...)
 	t.Local.Services = append(t.Local.Services, other.Local.Services...)
 	t.DNSEndpoints = append(t.DNSEndpoints, other.DNSEndpoints...)
 	t.Stale = t.Stale || other.Stale
@@ -95,6 +94,8 @@ func (t *Table) include(other *Table) {
 func (b *builder) sort() {
 	cluster := b.table.Cluster
 	slices.Sort(cluster.ServiceCidrs)
+	slices.Sort(cluster.ShadowedAddresses)
+	cluster.ShadowedAddresses = slices.Compact(cluster.ShadowedAddresses)
 	b.sortRecords()
 	slices.SortFunc(cluster.LocalServices, func(a, b *networkpb.LocalService) int {
 		return cmp.Or(cmp.Compare(a.Frontend, b.Frontend), cmp.Compare(a.Protocol, b.Protocol))

@@ -53,7 +53,7 @@ func newPart() *part {
 func (p *part) needsMerge() bool {
 	t := p.table
 	return p.dependent || len(p.claims)+len(t.Local.Names)+len(t.Listeners)+len(t.Backing)+len(t.HostBacking)+
-		len(p.ownPorts)+len(t.DNSEndpoints)+len(t.Cluster.GetServiceCidrs()) > 0
+		len(p.ownPorts)+len(t.DNSEndpoints)+len(t.Cluster.GetServiceCidrs())+len(t.Cluster.GetShadowedAddresses()) > 0
 }
 
 // allPorts is the key for all ports of an address.

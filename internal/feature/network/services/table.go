@@ -38,8 +38,8 @@ type Input struct {
 	Inbound  bool
 	// HostRoutes gives the host's own network namespace the cluster network.
 	HostRoutes bool
-	// HostOnClusterNetwork is passed to the host.
-	HostOnClusterNetwork bool
+	// ForeignSubnets are the host's subnets, unless the host is on the cluster's own network.
+	ForeignSubnets []netip.Prefix
 	// Pods, and the NodePorts and kubelet APIs of Nodes, are reachable by address. Both are empty unless the cluster's owner allows that.
 	Pods  *podindex.Index
 	Nodes []*v1.Node
@@ -285,6 +285,9 @@ func (b *builder) addHeadless(service *v1.Service, own []*discoveryv1.EndpointSl
 				portless := len(slice.Ports) == 0 && len(service.Spec.Ports) == 0
 				ownAddress := b.ordinary[ptr.Deref(e.NodeName, "")] && !b.machines[addr]
 				b.addHeadlessEndpoint(addr, slice.Ports, isPod(e.TargetRef) && (portless || ownAddress))
+				if isPod(e.TargetRef) && ownAddress && networkpb.Contains(b.ForeignSubnets, addr) {
+					b.table.Cluster.ShadowedAddresses = append(b.table.Cluster.ShadowedAddresses, addr.String())
+				}
 			}
 		}
 	}

@@ -9,8 +9,6 @@ import (
 	"slices"
 
 	"github.com/miekg/dns"
-
-	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // withoutShadowed removes the cluster's records that would lead a client to a device in the host's network. It returns SERVFAIL if no
@@ -31,7 +29,8 @@ func (z *Zone) withoutShadowed(answer *dns.Msg) *dns.Msg {
 
 // isShadowed spares a name outside the cluster's domain, which may be that of the device.
 func (z *Zone) isShadowed(record dns.RR) bool {
-	return z.labels(dns.CanonicalName(record.Header().Name)) != nil && networkpb.Contains(z.Shadowed, addressOf(record))
+	_, found := slices.BinarySearchFunc(z.Shadowed, addressOf(record), netip.Addr.Compare)
+	return found && z.labels(dns.CanonicalName(record.Header().Name)) != nil
 }
 
 // addressOf returns the zero value for a record other than A and AAAA.

@@ -12,7 +12,7 @@ import (
 )
 
 func TestAnswerOmitsPodsInTheHostsSubnets(t *testing.T) {
-	zone := &Zone{Domain: "cluster.local.", Shadowed: []netip.Prefix{netip.MustParsePrefix("192.168.1.57/32")}}
+	zone := &Zone{Domain: "cluster.local.", Shadowed: []netip.Addr{netip.MustParseAddr("192.168.1.57")}}
 	for _, c := range []struct{ name, addresses, want string }{
 		{remoteName, "192.168.1.57 192.168.2.9", "NOERROR 192.168.2.9"},
 		{remoteName, "192.168.1.57", "SERVFAIL"},

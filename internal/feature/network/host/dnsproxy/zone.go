@@ -21,8 +21,8 @@ type Zone struct {
 	SRV map[string][]SRV `json:"srv,omitempty"`
 	// Services holds the names of all Services of the cluster, as service.namespace.svc.domain. It is nil while they are unknown.
 	Services map[string]bool `json:"services,omitempty"`
-	// Shadowed holds the addresses of the cluster's pods at which a client would reach the host's own network.
-	Shadowed []netip.Prefix `json:"shadowed,omitempty"`
+	// Shadowed holds the addresses of the cluster's pods at which a client would reach the host's own network, sorted.
+	Shadowed []netip.Addr `json:"shadowed,omitempty"`
 	// ServiceLabels must be the result of LabelsOf for Services.
 	ServiceLabels ServiceLabels `json:"-"`
 	// ServiceCIDRs contain the ClusterIPs. The fallback does not need them.

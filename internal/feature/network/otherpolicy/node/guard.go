@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -75,7 +76,9 @@ type guard struct {
 	logger   *slog.Logger
 
 	// ran holds the IDs of the workloads that this process has seen on the host.
-	ran         *lru.Cache
+	ran *lru.Cache
+	// overdue is set by the first scan. Until then, a pod waits for the policies without a message.
+	overdue     atomic.Bool
 	warned      sets.Set[types.UID]
 	unprotected prometheus.Gauge
 }
@@ -98,6 +101,9 @@ func (g *guard) admit(pod *v1.Pod, facts admission.Facts) *admission.Rejection {
 	switch {
 	case scopesKnown && policy == "", hostKnown && !builtIn, g.hasRun(workloadOf(pod), facts):
 		return nil
+	case !scopesKnown && g.overdue.Load():
+		return &admission.Rejection{Reason: Reason, Waits: true, Message: "The node cannot read whether a Calico, Cilium or Admin network " +
+			"policy may select this pod: see the log of its node pod"}
 	case !scopesKnown, !hostKnown, facts.Node == nil:
 		return &admission.Rejection{Reason: Reason, Undecided: true}
 	}
@@ -114,13 +120,16 @@ func (g *guard) hasRun(w workload, facts admission.Facts) bool {
 		slices.ContainsFunc(g.pods(), func(pod *v1.Pod) bool { return hasStarted(pod) && workloadOf(pod) == w })
 }
 
-// hasStarted excludes a pod that admission has rejected, which also has a start time.
+// hasStarted asks for a container, because a waiting pod gets a start time and statuses when it is deleted.
 func hasStarted(pod *v1.Pod) bool {
-	return pod.Status.StartTime != nil && len(pod.Status.ContainerStatuses) > 0
+	return slices.ContainsFunc(slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses), func(c v1.ContainerStatus) bool {
+		return c.ContainerID != "" || c.LastTerminationState.Terminated != nil && c.LastTerminationState.Terminated.ContainerID != ""
+	})
 }
 
 // scan remembers the workloads of the node's pods, and reports the pods that run unprotected. node is nil until it has been observed.
 func (g *guard) scan(ctx context.Context, node *v1.Node) {
+	g.overdue.Store(true)
 	scopes, _ := g.scopes()
 	if builtIn, _ := g.builtIn(); !builtIn {
 		scopes = nil

@@ -79,7 +79,7 @@ func podOf(namespace, kind, owner string) *v1.Pod {
 }
 
 func started(pod *v1.Pod) *v1.Pod {
-	pod.Status = v1.PodStatus{StartTime: &metav1.Time{}, ContainerStatuses: []v1.ContainerStatus{{}}}
+	pod.Status = v1.PodStatus{StartTime: &metav1.Time{}, ContainerStatuses: []v1.ContainerStatus{{ContainerID: "containerd://1"}}}
 	return pod
 }
 
@@ -112,4 +112,13 @@ func TestWorkloadThatHasRunStillRollsOut(t *testing.T) {
 	f.expect(podOf("shop", "ReplicaSet", "web-b"), "starts")
 	f.expect(podOf("shop", "Job", "report-29990060"), "starts")
 	f.expect(podOf("shop", "ReplicaSet", "new-a"), "waits")
+}
+
+func TestDeletingAWaitingPodExemptsNothing(t *testing.T) {
+	f := newFixture(t)
+	deleted := podOf("shop", "ReplicaSet", "web-a")
+	deleted.Status = v1.PodStatus{StartTime: &metav1.Time{}, ContainerStatuses: []v1.ContainerStatus{{Name: "main"}}}
+	f.running = []*v1.Pod{deleted}
+	f.scan(t.Context(), f.node())
+	f.expect(podOf("shop", "ReplicaSet", "web-a"), "waits")
 }
