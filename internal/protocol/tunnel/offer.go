@@ -29,6 +29,8 @@ type PacketOffer struct {
 	Translates bool
 	// Resumed is the endpoint of a connection that exists already, or the zero value.
 	Resumed netip.AddrPort
+	// Source, if it is set, must replace the source of the flow before that opens. The connection cannot then become a flow.
+	Source netip.AddrPort
 	// Bind is called with the Session before the flow opens, because a reply can arrive at once. It returns the function that gets the
 	// reason with which the flow ends, or nil to withdraw the offer. The peer's offers have no Bind.
 	Bind func(*Session) (ended func(networkpb.Reason))

@@ -137,6 +137,9 @@ func (p *Proxy) open(target tunnel.Target, first tunnel.FirstPacket) (*tunnel.Fl
 	if p.opts.Offer != nil {
 		target.Packets = p.opts.Offer(target, first)
 	}
+	if target.Packets != nil && target.Packets.Source.IsValid() {
+		target.Source = target.Packets.Source
+	}
 	if len(first.Header) > 0 && !isSYN(first) && target.Packets == nil {
 		return nil, tunnel.AbortError(networkpb.Reason_REASON_RESET)
 	}

@@ -95,9 +95,10 @@ func (p *Proxy) bindQueue() error {
 // heldSYN is a packet in the queue: a SYN, or with router.Capture.Resumes the first packet that the router sees of a connection. A verdict
 // fails only if the queue is closed, which drops the packet.
 type heldSYN struct {
-	queue *nfqueue.Nfqueue
-	id    uint32
-	first tunnel.FirstPacket
+	queue  *nfqueue.Nfqueue
+	id     uint32
+	first  tunnel.FirstPacket
+	source netip.AddrPort
 }
 
 func (s heldSYN) approve() {
@@ -135,7 +136,7 @@ func (p *Proxy) hold(syn heldSYN, packet []byte) {
 		syn.refuse()
 		return
 	}
-	syn.first = first
+	syn.first, syn.source = first, target.Source
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if pending := p.handshakes[target]; pending != nil { // a retransmission
@@ -197,7 +198,7 @@ func (p *Proxy) complete(syn heldSYN, flow *tunnel.Flow, pending *handshake) (*n
 	if err := flow.AwaitConfirmation(); err != nil {
 		return nil, err
 	}
-	if !isSYN(syn.first) { // a hop of release 0.11 has dialed a new connection
+	if !isSYN(syn.first) || flow.Source != syn.source { // a hop has dialed a connection that this proxy cannot serve
 		return nil, tunnel.AbortError(networkpb.Reason_REASON_RESET)
 	}
 	if p.opts.SharedBackends {

@@ -45,6 +45,8 @@ type packetPath struct {
 	edge              *packets.Edge
 	killGateway       func()
 	gateway           *router.Gateway
+	// echoesFlows makes the gateway stand in for the server of a connection that stays a flow. Otherwise, it refuses that.
+	echoesFlows atomic.Bool
 }
 
 func newPacketPath(t *testing.T) *packetPath {
@@ -102,7 +104,14 @@ func (p *packetPath) connectGateway() {
 	edge := p.edge
 	o := tunnel.Options{Limits: tunnel.PeerLimits, Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{}, LAN: true}
 	o.Accept = func(flow *tunnel.Flow) {
-		if !edge.Accept(flow) {
+		switch {
+		case edge.Accept(flow):
+		case p.echoesFlows.Load():
+			flow.Confirm()
+			for data, err := flow.Receive(); err == nil; data, err = flow.Receive() {
+				_ = flow.Send(data) // the client checks the result
+			}
+		default:
 			flow.Abort(networkpb.Reason_REASON_REFUSED)
 		}
 	}

@@ -21,8 +21,9 @@
 //
 // A hop ignores an offer if it is of release 0.11, has no device or no room in its table, or dials the destination itself. The connection
 // then stays a flow, so the processes negotiate nothing. That also applies to DNS, to ICMP echo, to a pod under Cilium as the server, to a
-// hostPort or a hostNetwork pod that the cluster dials, to a blocked path in a site network, to a link without lanes, and to the second of two connections that
-// would have the same addresses and ports.
+// hostPort or a hostNetwork pod that the cluster dials, to a blocked path in a site network, to a link without lanes, and to the second
+// of two connections that would have the same addresses and ports. If that one is TCP and names the endpoint itself, the host gives it
+// another source port instead.
 //
 // # Services
 //

@@ -29,6 +29,8 @@ type Tracked struct {
 	Connection
 	// Frontend is the destination of the offer with which this edge has opened the connection, or the zero value if it has accepted it.
 	Frontend netip.AddrPort
+	// ClientPort is the client's own port if the connection has another source port, and otherwise zero.
+	ClientPort uint16
 }
 
 // EdgeOptions configure an Edge. The functions from Adopt on are optional, and must not call the Edge.
@@ -66,7 +68,7 @@ func NewEdge(o EdgeOptions) *Edge {
 	d := &Edge{table: newTable(), ports: map[*tunnel.Session]*port{}, opts: o, device: &port{}, resumer: newResumer()}
 	d.receive, d.lose = d.fromTunnel, d.losePort
 	for _, c := range o.Existing {
-		e := &entry{Connection: c.Connection, frontend: c.Frontend, group: o.Group(c.Connection), answered: true, phase: orphaned}
+		e := &entry{Connection: c.Connection, frontend: c.Frontend, clientPort: c.ClientPort, group: o.Group(c.Connection), answered: true, phase: orphaned}
 		if c.Frontend.IsValid() {
 			e.up = d.device
 		} else {
@@ -88,7 +90,9 @@ func (d *Edge) Run(ctx context.Context) {
 	d.opts.Device.Serve(ctx, d.fromDevice, d.out.flush)
 }
 
-func (e *entry) tracked() Tracked { return Tracked{Connection: e.Connection, Frontend: e.frontend} }
+func (e *entry) tracked() Tracked {
+	return Tracked{Connection: e.Connection, Frontend: e.frontend, ClientPort: e.clientPort}
+}
 
 func (d *Edge) expire(e *entry) {
 	// The kernel ends a connection that this edge has opened and closed. A peer could close one only in this table.
@@ -124,18 +128,50 @@ func (d *Edge) Offer(t tunnel.Target, first tunnel.FirstPacket) *tunnel.PacketOf
 	case c.isTCP() && first.Header[tcpFlags]&tcpSYN == 0:
 		return d.offerResumed(c)
 	}
-	return &tunnel.PacketOffer{FirstPacket: first, Translates: d.opts.Adopt != nil, Bind: func(next *tunnel.Session) func(networkpb.Reason) {
-		e := d.open(c, offered, next)
+	offer := &tunnel.PacketOffer{FirstPacket: first, Translates: d.opts.Adopt != nil}
+	var clientPort uint16
+	if source, renumbered := d.renumber(c); renumbered {
+		clientPort = c.Source.Port()
+		c.Source, offer.Source = source, source
+	}
+	offer.Bind = func(next *tunnel.Session) func(networkpb.Reason) {
+		e := d.open(c, clientPort, offered, next)
 		if e == nil {
 			return nil
 		}
 		return func(reason networkpb.Reason) { d.unpin(e, reason) }
-	}}
+	}
+	return offer
+}
+
+// renumber returns another source for a TCP connection whose addresses and ports are taken, as the kernel's NAT would. A client may use one
+// port for a Service and for its endpoint. The new port is above those that Linux gives to clients.
+func (d *Edge) renumber(c Connection) (source netip.AddrPort, renumbered bool) {
+	const firstSpare, spares = 61000, 4536
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if !c.isTCP() || !d.isTaken(c, 0) {
+		return netip.AddrPort{}, false
+	}
+	own := c.Source.Port()
+	for i := range uint16(spares) {
+		c.Source = netip.AddrPortFrom(c.Source.Addr(), firstSpare+(own%spares+i)%spares)
+		if !d.isTaken(c, own) {
+			return c.Source, true
+		}
+	}
+	return netip.AddrPort{}, false
+}
+
+// isTaken reports whether a connection from another socket of the client has these addresses and ports after NAT. It needs the mutex.
+func (d *Edge) isTaken(c Connection, clientPort uint16) bool {
+	old := d.table.entries[c]
+	return old != nil && old.up == d.device && !old.isClosed() && (old.frontend != c.Destination || old.clientPort != clientPort)
 }
 
 func (d *Edge) offerResumed(c Connection) *tunnel.PacketOffer {
 	return &tunnel.PacketOffer{Resumed: c.Destination, Bind: func(next *tunnel.Session) func(networkpb.Reason) {
-		e := d.open(c, resuming, next)
+		e := d.open(c, 0, resuming, next)
 		if e == nil {
 			return nil
 		}
@@ -148,11 +184,14 @@ func (d *Edge) offerResumed(c Connection) *tunnel.PacketOffer {
 	}}
 }
 
-// open returns a new entry of a connection from the device, or nil if there is no room.
-func (d *Edge) open(c Connection, initial phase, next *tunnel.Session) *entry {
-	e := &entry{Connection: c, frontend: c.Destination, up: d.device, group: d.opts.Group(c), phase: initial, pinned: true}
+// open returns a new entry of a connection from the device. It returns nil if there is no room, or if its addresses and ports are taken.
+func (d *Edge) open(c Connection, clientPort uint16, initial phase, next *tunnel.Session) *entry {
+	e := &entry{Connection: c, frontend: c.Destination, clientPort: clientPort, up: d.device, group: d.opts.Group(c), phase: initial, pinned: true}
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if d.isTaken(c, clientPort) {
+		return nil
+	}
 	e.down = d.portOf(next)
 	if !d.replace(e) {
 		return nil
@@ -161,9 +200,12 @@ func (d *Edge) open(c Connection, initial phase, next *tunnel.Session) *entry {
 }
 
 // Connect serves an authorized flow as packets if it can, and otherwise like ports.Connect. Two UDP sessions of one socket can lead to the
-// same endpoint. The second one is then a flow from another port. A nil Edge always dials.
+// same endpoint. The second one is then a flow from another port. A nil Edge resumes nothing, and dials the rest.
 func (d *Edge) Connect(flow *tunnel.Flow, ports *tunnel.SourcePorts, dialer net.Dialer) {
-	switch {
+	switch offer := flow.PacketOffer(); {
+	case d == nil && offer != nil && offer.Resumes():
+		flow.Confirm() // the opener takes this as the answer of a hop that has only flows
+		<-flow.Context().Done()
 	case d == nil || ports.Holds(flow.Target):
 		ports.Connect(flow, dialer)
 	case d.Accept(flow):
@@ -333,11 +375,15 @@ func (d *Edge) handleNotice(from *port, message []byte) {
 		if e := d.table.entries[c]; e != nil && e.down == from && e.phase == forwarding {
 			d.startResuming(e)
 		}
+		// If two UDP peers have started at once, this edge may have only the accepted session. Its next datagram then opens one.
+		if e := d.table.entries[c.reversed()]; e != nil && e.up == from && !e.isTCP() && !e.pinned {
+			d.table.remove(e)
+		}
 	case kindEndpoint:
 		e := d.table.entries[Connection{Protocol: c.Protocol, Source: c.Source, Destination: frontend}]
 		if e != nil && e.down == from && e.phase == offered && d.opts.Adopt != nil {
 			d.table.remove(e)
-			d.replace(&entry{Connection: c, frontend: frontend, up: e.up, down: e.down, group: e.group, phase: offered})
+			d.replace(&entry{Connection: c, frontend: frontend, clientPort: e.clientPort, up: e.up, down: e.down, group: e.group, phase: offered})
 		}
 	}
 }

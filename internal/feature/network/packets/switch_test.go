@@ -233,3 +233,22 @@ func TestQuotaLeavesRoomForOtherSourcesAndGroups(t *testing.T) {
 		t.Errorf("another group's source gets %d entries, want half of the rest", other)
 	}
 }
+
+func TestWhatCountsAsAnAnswer(t *testing.T) {
+	udp := tcp4
+	udp.Protocol = uint8(networkpb.Protocol_PROTOCOL_UDP)
+	table := newTable()
+	attempt, first, second := &entry{Connection: tcp4}, &entry{Connection: udp}, &entry{Connection: udp.reversed()}
+	table.add(attempt)
+	table.add(first)
+	table.track(attempt, &packet{isError: true}, true)
+	table.track(first, &packet{}, false)
+	if attempt.answered || first.answered {
+		t.Errorf("a rejected SYN is answered: %t; a lone datagram: %t", attempt.answered, first.answered)
+	}
+	table.add(second)
+	table.track(first, &packet{}, false)
+	if !first.answered {
+		t.Error("the session of two UDP peers that have started at once is unanswered")
+	}
+}

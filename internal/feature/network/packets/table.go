@@ -16,7 +16,7 @@ const (
 	maxUDP = 16 << 10
 )
 
-// The times after a connection's last packet at which its entry ends. The first three exceed those of the router's conntrack.
+// The times after a connection's last packet at which its entry ends. The first three exceed those that kube-proxy and the kernel set for conntrack.
 const (
 	establishedTimeout = 25 * time.Hour
 	halfClosedTimeout  = 61 * time.Minute
@@ -48,6 +48,8 @@ type entry struct {
 	// Connection leads from the client to the endpoint. frontend is the destination that the client has dialed.
 	Connection
 	frontend netip.AddrPort
+	// clientPort is Tracked.ClientPort.
+	clientPort uint16
 	// up is the port toward the client, and down that toward the endpoint. The port of a lost tunnel is nil.
 	up, down *port
 	group    string
@@ -111,7 +113,9 @@ func (t *table) find(from *port, c Connection) (e *entry, isReply bool) {
 
 // track records a packet that is forwarded.
 func (t *table) track(e *entry, p *packet, isReply bool) {
-	e.answered = e.answered || isReply
+	if !e.answered {
+		e.answered = t.answers(e, p, isReply)
+	}
 	if p.isError || e.isClosed() {
 		return
 	}
@@ -123,6 +127,15 @@ func (t *table) track(e *entry, p *packet, isReply bool) {
 		e.finUp = e.finUp || p.flags&tcpFIN != 0
 		e.unconfirmed = false
 	}
+}
+
+// answers reports whether a packet shows that a connection has a peer. An ICMP error ends a TCP attempt without any FIN or RST. Two UDP peers
+// that start at once have one entry each, and the packets of both count as requests.
+func (t *table) answers(e *entry, p *packet, isReply bool) bool {
+	if e.isTCP() {
+		return isReply && !p.isError
+	}
+	return isReply || t.entries[e.reversed()] != nil
 }
 
 func (t *table) quotaOf(e *entry) *quota {

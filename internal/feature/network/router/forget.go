@@ -33,8 +33,15 @@ func ForgetClosedConnection(source, destination netip.AddrPort) error {
 
 // isClosed reports whether the attributes of a conntrack entry are those of a TCP connection that has ended.
 func isClosed(attributes []byte) bool {
-	state := nestedAttribute(attributes, nl.CTA_PROTOINFO, nl.CTA_PROTOINFO_TCP, nl.CTA_PROTOINFO_TCP_STATE)
-	return len(state) > 0 && (state[0] == nl.TCP_CONNTRACK_TIME_WAIT || state[0] == nl.TCP_CONNTRACK_CLOSE)
+	state := tcpState(attributes)
+	return state == nl.TCP_CONNTRACK_TIME_WAIT || state == nl.TCP_CONNTRACK_CLOSE
+}
+
+func tcpState(attributes []byte) byte {
+	if state := nestedAttribute(attributes, nl.CTA_PROTOINFO, nl.CTA_PROTOINFO_TCP, nl.CTA_PROTOINFO_TCP_STATE); len(state) > 0 {
+		return state[0]
+	}
+	return nl.TCP_CONNTRACK_NONE
 }
 
 func conntrackRequest(operation, flags, af int) *nl.NetlinkRequest {

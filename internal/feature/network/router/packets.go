@@ -81,6 +81,9 @@ func (r *Router) OpenPacketPath() (p *PacketPath, _ error) {
 			if source := e.Source.Addr(); r.IsPodAddress(source) || r.IsHostAddress(source) {
 				tracked.Frontend = e.dialed
 			}
+			if e.client.Port() != e.Source.Port() {
+				tracked.ClientPort = e.client.Port()
+			}
 			return tracked, e.mark == markPackets
 		})
 		if err != nil {

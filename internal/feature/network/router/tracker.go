@@ -4,6 +4,7 @@
 package router
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -76,12 +77,12 @@ func ignoreMissing(err error) error {
 	return err
 }
 
-// trackedEntry is a conntrack entry that is not closed.
+// trackedEntry is a conntrack entry that is neither closed nor an unanswered TCP attempt.
 type trackedEntry struct {
-	// Connection has the addresses after NAT. dialed is the destination before it.
+	// Connection has the addresses after NAT. client and dialed are those before it.
 	packets.Connection
-	dialed netip.AddrPort
-	mark   uint32
+	client, dialed netip.AddrPort
+	mark           uint32
 }
 
 // list returns the result of convert for the entries of TCP and UDP that it accepts. It keeps no others in memory, because an ordinary node
@@ -90,10 +91,10 @@ func (t *Tracker) list(convert func(trackedEntry) (packets.Tracked, bool)) (all 
 	err := t.execute(conntrackRequest(nl.IPCTNL_MSG_CT_GET, unix.NLM_F_DUMP, unix.AF_UNSPEC), func(attributes []byte) {
 		original := parseTuple(nestedAttribute(attributes, nl.CTA_TUPLE_ORIG))
 		reply := parseTuple(nestedAttribute(attributes, nl.CTA_TUPLE_REPLY))
-		if reply.Protocol != TCP && reply.Protocol != UDP || isClosed(attributes) {
+		if reply.Protocol != TCP && reply.Protocol != UDP || isClosed(attributes) || tcpState(attributes) == nl.TCP_CONNTRACK_SYN_SENT {
 			return
 		}
-		e := trackedEntry{dialed: original.Destination, mark: markOf(attributes)}
+		e := trackedEntry{client: original.Source, dialed: original.Destination, mark: markOf(attributes)}
 		e.Protocol, e.Source, e.Destination = reply.Protocol, reply.Destination, reply.Source
 		if tracked, ok := convert(e); ok && e.dialed.Port() != DNSPort {
 			all = append(all, tracked)
@@ -130,6 +131,7 @@ func parseTuple(tuple []byte) (c packets.Connection) {
 
 // Adopt creates the router's entry for a connection that a pod has opened, with DNAT to its endpoint and markPackets.
 func (t *Tracker) Adopt(c packets.Tracked) error {
+	// With the client's own port, this would name the connection that has made the other port necessary.
 	dialed := packets.Connection{Protocol: c.Protocol, Source: c.Source, Destination: c.Frontend}
 	const attempts = 3 // the pod's next datagram can create an entry between the deletion and the creation
 	var err error
@@ -165,8 +167,9 @@ func (t *Tracker) forgetMarked(c packets.Connection, marks ...uint32) error {
 func adoptionRequest(c packets.Tracked) *nl.NetlinkRequest {
 	const timeoutSeconds = 30 // until the first reply, which follows at once
 	request := conntrackRequest(nl.IPCTNL_MSG_CT_NEW, unix.NLM_F_ACK|unix.NLM_F_CREATE|unix.NLM_F_EXCL, familyOf(c.Source.Addr()).af)
-	request.AddData(tupleAttribute(nl.CTA_TUPLE_ORIG, c.Protocol, c.Source, c.Frontend))
-	request.AddData(tupleAttribute(nl.CTA_TUPLE_REPLY, c.Protocol, c.Frontend, c.Source))
+	client := netip.AddrPortFrom(c.Source.Addr(), cmp.Or(c.ClientPort, c.Source.Port()))
+	request.AddData(tupleAttribute(nl.CTA_TUPLE_ORIG, c.Protocol, client, c.Frontend))
+	request.AddData(tupleAttribute(nl.CTA_TUPLE_REPLY, c.Protocol, c.Frontend, client))
 	request.AddData(nl.NewRtAttr(nl.CTA_TIMEOUT, binary.BigEndian.AppendUint32(nil, timeoutSeconds)))
 	request.AddData(nl.NewRtAttr(nl.CTA_MARK, binary.BigEndian.AppendUint32(nil, markPackets)))
 	request.AddData(natAttribute(ctaNATDestination, c.Destination))
