@@ -218,6 +218,28 @@ func TestInstallKeepsDockerAndTheOwnersFiles(t *testing.T) {
 	wantContains(t, strings.ReplaceAll(m.calls(), "is-enabled containerd.service", ""), false, "apt-get", " containerd.service")
 }
 
+func TestRepeatedInstallPicksUpALaterToolkit(t *testing.T) {
+	const config, unit = "etc/tombolo/containerd/config.toml", "etc/systemd/system/tombolo-containerd.service"
+	m := newBareMachine(t)
+	m.install()
+	wantContains(t, readText(t, m.path(config))+readText(t, m.path(unit)), false, "nvidia", "LimitMEMLOCK")
+
+	m.write("sys/module/nvidia/version", "")
+	m.want(exitSuccess, "but not its Container Toolkit", m.command("install", m.invitation)...)
+	wantContains(t, m.calls(), false, "restart tombolo-containerd")
+
+	m.script("nvidia-container-runtime", "")
+	m.write("lib/systemd/system/nvidia-cdi-refresh.service.d/10-container-engines.conf", "")
+	m.effects.own.IgnoresCDI = "containerd 1.6.20 has no CDI"
+	m.want(exitSuccess, "only through a RuntimeClass, because containerd 1.6.20", m.command("install", m.invitation)...)
+	wantContains(t, m.calls(), true, "try-restart tombolo-containerd.service")
+	wantContains(t, readText(t, m.path(config)), true, "runtimes.nvidia", "enable_cdi = true")
+	wantContains(t, readText(t, m.path(unit)), true, "\nAfter=nvidia-cdi-refresh.service network", "\nLimitMEMLOCK=infinity\n")
+
+	m.install()
+	wantContains(t, m.calls(), false, "restart tombolo-containerd")
+}
+
 func TestInstallUsesContainerdThatServesCRI(t *testing.T) {
 	m := newBareMachine(t)
 	m.effects.system.Err, m.effects.disconnected = nil, true

@@ -96,7 +96,8 @@ func (a *Assembly) Configure(e *lifecycle.Options, c Cluster) (plugins *pluginse
 	plugins = pluginsengine.New(pluginclient.Options{
 		Conn: o.Extensions, API: c.API, NodeName: o.Identity.Node, Node: e.Node,
 		Refresh: o.Handle.Refresh, Pods: o.Handle.UnfinishedPods, ResourcesChanged: c.ResourcesChanged, Warn: c.Warn,
-		Recorder: e.Recorder, Clock: o.Clock, Logger: o.Logger.With("part", "plugins"), Registerer: o.Registerer,
+		IgnoresCDI: a.Runtime.IgnoresCDI,
+		Recorder:   e.Recorder, Clock: o.Clock, Logger: o.Logger.With("part", "plugins"), Registerer: o.Registerer,
 	}, c.CSIPolicy)
 	o.Handle.plugins.Store(plugins)
 	e.Identity, e.Clock, e.Logger, e.Registerer = o.Identity, o.Clock, o.Logger, o.Registerer

@@ -190,7 +190,11 @@ func (p *Policy) devices(ctx context.Context, cfg *runtimeapi.ContainerConfig, u
 
 // device checks a device path. target is path with symlinks resolved.
 func (p *Policy) device(ctx context.Context, path, target string) []string {
-	if slices.ContainsFunc(p.allow.Devices, func(dir string) bool { return within(resolved(ctx, dir), target) }) {
+	allows := func(entry string) bool {
+		matches, _ := filepath.Match(entry, target) // an entry that is no valid pattern is only a path
+		return matches || within(resolved(ctx, entry), target)
+	}
+	if slices.ContainsFunc(p.allow.Devices, allows) {
 		return nil
 	}
 	return []string{"device " + path + " (allow.devices)"}

@@ -103,3 +103,15 @@ func TestPodsRootDirectoryIsNotAManagedMount(t *testing.T) {
 	_, err := m.policy(t, "").Container(t.Context(), plain(func(cfg *runtimeapi.ContainerConfig) { cfg.Mounts = []*runtimeapi.Mount{{HostPath: m.pods}} }), nil)
 	requireRefused(t, err, "host path "+m.pods)
 }
+
+func TestDevicesMayBeAPattern(t *testing.T) {
+	p := newMachine(t).policy(t, `allow: {devices: ["/dev/nu*"]}`)
+	check := func(path string) error {
+		_, err := p.Container(t.Context(), plain(func(cfg *runtimeapi.ContainerConfig) { cfg.Devices = []*runtimeapi.Device{{HostPath: path}} }),
+			&runtimeapi.PodSandboxConfig{})
+		return err
+	}
+	requireAllowed(t, check("/dev/null"))
+	requireRefused(t, check("/dev/zero"), "allow.devices")
+	requireRefused(t, check("/dev/null/../zero"), "allow.devices")
+}

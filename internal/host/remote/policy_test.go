@@ -231,9 +231,11 @@ func TestPolicyProtectsImagesAndTheRuntimeConfig(t *testing.T) {
 		if denied := status.Code(err) == codes.PermissionDenied; denied != limited {
 			t.Errorf("RemoveImage with policy %t: %v", limited, err)
 		}
-		req := &runtimeapi.StatusRequest{Verbose: true}
-		if _, err := guard.Intercept(t.Context(), req, &grpc.UnaryServerInfo{}, pass); err != nil || req.GetVerbose() == limited {
-			t.Errorf("Status with policy %t: verbose %t, %v", limited, req.GetVerbose(), err)
+		response := &runtimeapi.StatusResponse{Info: map[string]string{"config": `{"enableCDI":false,"password":"secret"}`, "other": "secret"}}
+		respond := func(context.Context, any) (any, error) { return response, nil }
+		_, err = guard.Intercept(t.Context(), &runtimeapi.StatusRequest{Verbose: true}, &grpc.UnaryServerInfo{}, respond)
+		if info := fmt.Sprint(response.GetInfo()); err != nil || strings.Contains(info, "secret") == limited || !strings.Contains(info, "enableCDI") {
+			t.Errorf("Status with policy %t: %s, %v", limited, info, err)
 		}
 	}
 }

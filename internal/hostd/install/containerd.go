@@ -55,22 +55,6 @@ var binDirs = hostservice.BinDirs()
 //go:embed containerd.toml
 var baseConfig string
 
-const nvidiaConfig = `
-[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.nvidia]
-  runtime_type = "io.containerd.runc.v2"
-[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.nvidia.options]
-  BinaryName = %q
-  SystemdCgroup = true
-`
-
-// containerdConfig returns the instance's configuration. nvidia is the path of nvidia-container-runtime, or "".
-func containerdConfig(nvidia string) []byte {
-	if nvidia == "" {
-		return []byte(baseConfig)
-	}
-	return fmt.Appendf([]byte(baseConfig), nvidiaConfig, nvidia)
-}
-
 func checksum(data []byte) string { return fmt.Sprintf("%x", sha256.Sum256(data)) }
 
 // find returns the path of an installed binary, or "".
@@ -112,31 +96,57 @@ func (i *Installer) checkContainerdVersion(ctx context.Context) error {
 	return nil
 }
 
-// startInstance installs and starts tombolo-containerd.service, and waits until it serves CRI. It never restarts it.
-func (i *Installer) startInstance(ctx context.Context) error {
-	if !i.System.Exists(configPath) {
-		config := containerdConfig(i.find("nvidia-container-runtime"))
-		i.record.ConfigSHA256 = checksum(config)
-		if err := i.saveRecord(); err != nil {
-			return err
-		}
+// writeConfig creates the instance's configuration, and reports whether it has amended an existing one. It does that only on a machine
+// with NVIDIA's toolkit, and never to a file with the owner's changes.
+func (i *Installer) writeConfig() (amended bool, _ error) {
+	nvidia := i.find(nvidiaRuntime)
+	current, err := os.ReadFile(i.path(configPath))
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
 		if err := imagemirrorhost.CreateOverlay(i.registryOverlay()); err != nil {
-			return err
+			return false, err
 		}
-		if err := i.System.WriteFile(configPath, config); err != nil {
-			return err
-		}
+		return false, i.storeConfig(withDevices(baseConfig, nvidia))
+	case err != nil:
+		return false, err
+	case nvidia == "", withDevices(string(current), nvidia) == string(current):
+		return false, nil
+	case checksum(current) != i.record.ConfigSHA256:
+		i.progress("Left %s, which has your changes. For GPUs, it needs enable_cdi and the handler nvidia.", configPath)
+		return false, nil
 	}
-	unit := strings.Replace(systemd.ContainerdUnit, unitBinary, i.find("containerd"), 1)
+	return true, i.storeConfig(withDevices(string(current), nvidia))
+}
+
+func (i *Installer) storeConfig(config string) error {
+	i.record.ConfigSHA256 = checksum([]byte(config))
+	if err := i.saveRecord(); err != nil {
+		return err
+	}
+	return i.System.WriteFile(configPath, []byte(config))
+}
+
+// startInstance installs and starts tombolo-containerd.service, and waits until it serves CRI. It restarts it only for an amended
+// configuration, which stops no container.
+func (i *Installer) startInstance(ctx context.Context) error {
+	amended, err := i.writeConfig()
+	if err != nil {
+		return err
+	}
+	unit := i.adaptUnit(strings.Replace(systemd.ContainerdUnit, unitBinary, i.find("containerd"), 1))
 	if err := os.MkdirAll(i.path(importsDir), 0o755); err != nil {
 		return err
 	}
-	err := i.System.WriteFile(hostservice.UnitPath(hostservice.ContainerdUnit), []byte(unit))
-	if err != nil {
+	if err := i.System.WriteFile(hostservice.UnitPath(hostservice.ContainerdUnit), []byte(unit)); err != nil {
 		return err
 	}
 	if err := i.System.Run(ctx, "daemon-reload"); err != nil {
 		return err
+	}
+	if amended {
+		if err := i.System.Run(ctx, "try-restart", hostservice.ContainerdUnit); err != nil {
+			return err
+		}
 	}
 	if err = i.System.Run(ctx, "enable", "--now", hostservice.ContainerdUnit); err == nil {
 		i.poll(ctx, startTimeout, func() bool {

@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"reflect"
 	"strings"
 	"testing"
 
@@ -66,29 +65,14 @@ func TestUnitRaisesTheInotifyLimitAndNeverLowersIt(t *testing.T) {
 	}
 }
 
-// containerd 1.x replaces the whole CRI section with that of a drop-in, so the manual's drop-in must repeat the installer's settings.
-func TestGPUGuidesDropInHasTheInstallersCRISection(t *testing.T) {
-	guide, err := os.ReadFile("../../../docs/gpus.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, rest, found := strings.Cut(string(guide), "```toml\n# "+importsDir+"/nvidia.toml\n")
-	if !found {
-		t.Fatalf("docs/gpus.md has no file for %s", importsDir)
-	}
-	dropIn, _, _ := strings.Cut(rest, "```")
-	got := parseCRISection(t, []byte(dropIn))
-	want := parseCRISection(t, containerdConfig("/usr/bin/nvidia-container-runtime"))
-	if len(want) == 0 || !reflect.DeepEqual(got, want) {
-		t.Errorf("the drop-in has %v, want %v", got, want)
-	}
-}
-
-func parseCRISection(t *testing.T, config []byte) map[string]any {
-	t.Helper()
+func TestConfigForDevicesIsValidAndStable(t *testing.T) {
+	config := withDevices(baseConfig, "/usr/bin/nvidia-container-runtime")
 	var parsed struct{ Plugins map[string]map[string]any }
-	if err := toml.Unmarshal(config, &parsed); err != nil {
-		t.Fatal(err)
+	wantError(t, "parse", toml.Unmarshal([]byte(config), &parsed), "")
+	if section := parsed.Plugins["io.containerd.grpc.v1.cri"]; section["enable_cdi"] != true || section["cni"] == nil {
+		t.Errorf("the CRI section is %v", section)
 	}
-	return parsed.Plugins["io.containerd.grpc.v1.cri"]
+	if again := withDevices(config, "/usr/bin/nvidia-container-runtime"); again != config {
+		t.Errorf("a second run changes the configuration to:\n%s", again)
+	}
 }

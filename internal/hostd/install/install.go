@@ -271,6 +271,7 @@ func (i *Installer) setUp(ctx context.Context, o Options, joined bool) error {
 	} else {
 		i.progress("Using the containerd at %s.", i.Machine.Socket)
 	}
+	i.reportGPU(ctx)
 	if !joined {
 		if err := i.join(ctx, o); err != nil {
 			return err

@@ -45,6 +45,8 @@ type Runtime struct {
 	// CNI is its CNI setup. ImageDir is where it stores images, if that is known.
 	CNI      cri.CNIConfig
 	ImageDir string
+	// IgnoresCDI is the result of cri.Client.IgnoresCDI.
+	IgnoresCDI string
 }
 
 // Local implements Effects on this machine.
@@ -113,6 +115,7 @@ func (Local) Runtime(ctx context.Context, m daemon.Machine) Runtime {
 		return Runtime{Err: err, WithoutCRI: errdefs.IsNotImplemented(err)}
 	}
 	runtime := Runtime{CNI: cni}
+	runtime.IgnoresCDI, _ = client.IgnoresCDI(ctx) // it only adds a hint
 	if info, _ := client.ImageFsInfo(ctx); len(info.GetImageFilesystems()) > 0 {
 		runtime.ImageDir = info.GetImageFilesystems()[0].GetFsId().GetMountpoint()
 	}

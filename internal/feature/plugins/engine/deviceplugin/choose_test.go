@@ -105,3 +105,18 @@ func TestMountsAreIDMappedInAUserNamespace(t *testing.T) {
 		t.Errorf("got %v, want %v", config.GetMounts(), want)
 	}
 }
+
+func TestResponseWithOnlyCDINamesNeedsCDI(t *testing.T) {
+	names := []*deviceapi.CDIDevice{{Name: "example.com/gpu=0"}}
+	for response, want := range map[*deviceapi.ContainerAllocateResponse]bool{
+		{CdiDevices: names}: true,
+		{Annotations: map[string]string{"cdi.k8s.io/gpu": "example.com/gpu=0"}}: true,
+		{CdiDevices: names, Devices: []*deviceapi.DeviceSpec{{}}}:               false,
+		{CdiDevices: names, Envs: map[string]string{"GPU": "0"}}:                false,
+		{Annotations: map[string]string{"gpu": "0"}}:                            false,
+	} {
+		if hasOnlyCDI(response) != want {
+			t.Errorf("for %v, hasOnlyCDI is not %t", response, want)
+		}
+	}
+}

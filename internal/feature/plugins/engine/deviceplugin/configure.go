@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 	v1 "k8s.io/api/core/v1"
@@ -37,6 +38,11 @@ func (m *Manager) Configure(ctx context.Context, pod *v1.Pod, container *v1.Cont
 		if err := proto.Unmarshal(s.Response, &response); err != nil {
 			return fmt.Errorf("decoding the recorded response of the device plugin of %s: %w", s.Resource, err)
 		}
+		if hasOnlyCDI(&response) {
+			if err := m.opts.RequireCDI(ctx, string(s.Resource)); err != nil {
+				return err
+			}
+		}
 		v := m.view()
 		supply, err := v.available(s.Resource)
 		if err != nil && s.PreStart {
@@ -50,6 +56,13 @@ func (m *Manager) Configure(ctx context.Context, pod *v1.Pod, container *v1.Cont
 		apply(config, &response, v.Root)
 	}
 	return nil
+}
+
+// hasOnlyCDI reports whether a response has no other way to pass its devices. Some runtimes add them for an environment variable.
+func hasOnlyCDI(response *deviceapi.ContainerAllocateResponse) bool {
+	isCDI := func(annotation string) bool { return strings.HasPrefix(annotation, "cdi.k8s.io/") }
+	hasCDI := len(response.GetCdiDevices()) > 0 || slices.ContainsFunc(slices.Collect(maps.Keys(response.GetAnnotations())), isCDI)
+	return hasCDI && len(response.GetDevices())+len(response.GetMounts())+len(response.GetEnvs()) == 0
 }
 
 // apply adds a plugin's response to a container. What the container has, from its pod or from another plugin, takes precedence.

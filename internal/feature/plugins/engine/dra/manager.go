@@ -53,6 +53,7 @@ func (m *Manager) Configure(ctx context.Context, pod *v1.Pod, container *v1.Cont
 	if err != nil {
 		return err
 	}
+	var needsCDI bool
 	for _, use := range uses {
 		claim := claims[use.Record]
 		if claim.PreparedIn == "" || !claim.usedBy(pod.UID) {
@@ -60,7 +61,11 @@ func (m *Manager) Configure(ctx context.Context, pod *v1.Pod, container *v1.Cont
 		}
 		for _, device := range claim.DevicesFor(use.Request) {
 			pluginapi.AddCDIDevices(config, device.CDIIDs...)
+			needsCDI = needsCDI || len(device.CDIIDs) > 0
 		}
+	}
+	if needsCDI {
+		return m.opts.RequireCDI(ctx, "the devices of its ResourceClaims")
 	}
 	return nil
 }

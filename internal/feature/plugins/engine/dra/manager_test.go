@@ -68,6 +68,7 @@ func (w *world) startNode(online bool) {
 	w.stopNode()
 	client := w.NewClient()
 	o := pluginclient.Options{NodeName: "n", Refresh: func([]types.UID) {}, Logger: w.Logger()}
+	o.IgnoresCDI = func(context.Context) (string, error) { return "", nil }
 	if online {
 		o.API = w.api
 	}
@@ -285,6 +286,11 @@ func TestContainersGetTheDevicesOfTheirRequests(t *testing.T) {
 		}
 		if health, _ := w.manager.Health(pod, container); fmt.Sprint(names) != c.cdi || fmt.Sprint(health) != c.health {
 			t.Errorf("%v: got %v with the health %v, want %s with %s", c.resources, names, health, c.cdi, c.health)
+		}
+		withoutCDI := New(nil, pluginclient.Options{IgnoresCDI: func(context.Context) (string, error) { return "it is off", nil }})
+		withoutCDI.records = w.manager.records
+		if err := withoutCDI.Configure(t.Context(), pod, container, config); (err != nil) != (len(names) > 0) {
+			t.Errorf("%v: without CDI, got %v", c.resources, err)
 		}
 	}
 }

@@ -55,12 +55,23 @@ type Options struct {
 	Pods func() (pods []*v1.Pod, synced bool)
 	// ResourcesChanged reports that the resources of device plugins have changed. It must not block.
 	ResourcesChanged func()
+	// IgnoresCDI is cri.Client.IgnoresCDI.
+	IgnoresCDI func(context.Context) (why string, err error)
 	// Warn records a warning event of the Node.
 	Warn       func(reason, message string)
 	Recorder   record.EventRecorder
 	Clock      clock.Clock
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
+}
+
+// RequireCDI fails if a container would start without a device that has only CDI names.
+func (o *Options) RequireCDI(ctx context.Context, device string) error {
+	why, err := o.IgnoresCDI(ctx)
+	if why != "" {
+		return fmt.Errorf("the container would start without %s, which needs the Container Device Interface (CDI), because %s", device, why)
+	}
+	return err
 }
 
 // Client is a node's view of the plugins on its host.

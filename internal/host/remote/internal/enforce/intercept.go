@@ -29,13 +29,15 @@ func (g Guard) Intercept(ctx context.Context, req any, info *grpc.UnaryServerInf
 	if err := g.checkTarget(ctx, req); err != nil {
 		return nil, err
 	}
-	switch r := req.(type) {
-	case *runtimeapi.RemoveImageRequest: // the host collects images itself, and the runtime does not record who pulled one
+	if _, ok := req.(*runtimeapi.RemoveImageRequest); ok { // the host collects images itself, and the runtime does not record who pulled one
 		return nil, g.report(fmt.Errorf("host policy does not allow removing images (denied by every policy): %w", errdefs.ErrPermissionDenied), info.FullMethod, "")
-	case *runtimeapi.StatusRequest: // the verbose status is the runtime's configuration, which can contain registry credentials
-		r.Verbose = false
 	}
-	return handle(ctx, req)
+	response, err := handle(ctx, req)
+	// The verbose status is the runtime's configuration, which can contain registry credentials.
+	if r, ok := response.(*runtimeapi.StatusResponse); ok && len(r.GetInfo()) > 0 {
+		r.Info = cri.OnlyCDIInfo(r.GetInfo())
+	}
+	return response, err
 }
 
 // checkKnownFields denies a RuntimeService request with unknown fields. The policy cannot check them, but a newer runtime applies them.
