@@ -277,6 +277,7 @@ func (s *Stack) services(hostPolicy *policy.Policy) services {
 			BootID:        bootid.Read(),
 			LogsDenial:    logs.Denial(),
 			Consent:       s.consentToUpgrades,
+			Inhibited:     repairhost.ShutdownBlocked,
 			BetweenStarts: s.starts.Restart,
 			Logger:        o.Logger,
 		},

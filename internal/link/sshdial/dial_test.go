@@ -226,6 +226,14 @@ func TestHostFailuresAreReportedWithARemedy(t *testing.T) {
 			o.Sudo = true
 			m.command("sudo", `test "$1" = -n && echo "sudo: a password is required" >&2; exit 1`)
 		}, []string{"sudo requires a password", "edge ALL=(root) NOPASSWD: ALL"}},
+		"sudo-rs prompts for a password": {serving, func(m *machine, o *Options) {
+			o.Sudo = true
+			m.command("sudo", `echo "sudo-rs: interactive authentication is required" >&2; exit 1`)
+		}, []string{"sudo requires a password"}},
+		"sudo-rs refuses the user": {serving, func(m *machine, o *Options) {
+			o.Sudo = true
+			m.command("sudo", `echo "sudo: I'm sorry edge. I'm afraid I can't do that" >&2; exit 1`)
+		}, []string{"may not use sudo"}},
 		"no sudo": {serving, func(m *machine, o *Options) {
 			o.Sudo = true
 			m.command("sudo", `echo "sh: 1: exec: sudo: not found" >&2; exit 127`)

@@ -64,6 +64,8 @@ var knownFailures = []struct {
 }{
 	{[]string{"password is required"}, true, "sudo requires a password: add to /etc/sudoers.d on the host: USER ALL=(root) NOPASSWD: ALL"},
 	{[]string{"terminal is required"}, true, "sudo requires a password: add to /etc/sudoers.d on the host: USER ALL=(root) NOPASSWD: ALL"},
+	{[]string{"interactive authentication is required"}, true, "sudo requires a password: add to /etc/sudoers.d on the host: USER ALL=(root) NOPASSWD: ALL"},
+	{[]string{"afraid i can't do that"}, true, "the user may not use sudo: add to /etc/sudoers.d on the host: USER ALL=(root) NOPASSWD: ALL"},
 	{[]string{"must have a tty"}, true, "sudo requires a terminal: add to /etc/sudoers.d on the host: Defaults:USER !requiretty"},
 	{[]string{"sudo", "not found"}, true, "sudo is not installed on the host: install it, or log in as root and omit --host-ssh-sudo"},
 	{[]string{"sudoers"}, true, "the user may not use sudo: add to /etc/sudoers.d on the host: USER ALL=(root) NOPASSWD: ALL"},

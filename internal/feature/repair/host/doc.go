@@ -7,7 +7,7 @@
 // The journal is a log of the machine, so it follows the host policy's allow.nodeLogs. A restart or a reboot also affects what is not
 // Tombolo's, so it needs the owner's consent to upgrades, which already gives the cluster root access.
 //
-// A reboot is an ordinary "systemctl reboot", which respects logind's inhibitor locks. Packages poweroff and shutdown then stop the pods.
+// A reboot is an ordinary "systemctl reboot", unless a block inhibitor lock forbids it. Packages poweroff and shutdown then stop the pods.
 //
 // A Service has no state and is safe for concurrent use.
 package host

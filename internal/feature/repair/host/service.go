@@ -36,6 +36,8 @@ type Service struct {
 	LogsDenial error
 	// Consent returns why the host's owner does not allow upgrades, or nil.
 	Consent func() error
+	// Inhibited is ShutdownBlocked. Before version 257, systemctl ignores such a lock for root.
+	Inhibited func(context.Context) bool
 	// BetweenStarts calls restart while no sandbox or container starts. It waits for a limited time.
 	BetweenStarts func(ctx context.Context, restart func(context.Context) error) error
 	Logger        *slog.Logger
@@ -111,6 +113,9 @@ func (s *Service) reboot(ctx context.Context, bootID string) error {
 		return fmt.Errorf("bootID: must be the machine's current boot ID: %w", errdefs.ErrInvalidArgument)
 	case bootID != s.BootID:
 		return fmt.Errorf("the machine has already rebooted since the boot that the request names: %w", errdefs.ErrFailedPrecondition)
+	case s.Inhibited(ctx):
+		return fmt.Errorf("a process on the machine blocks shutdowns with an inhibitor lock (see systemd-inhibit --list): try again "+
+			"when it has finished: %w", errdefs.ErrFailedPrecondition)
 	}
 	s.Logger.Info("Rebooting the machine at the cluster's request")
 	return s.System.Run(ctx, "reboot")

@@ -34,6 +34,7 @@ func newMachine(t *testing.T) machine {
 		Socket:        systemSocket,
 		BootID:        "this-boot",
 		Consent:       func() error { return nil },
+		Inhibited:     func(context.Context) bool { return false },
 		BetweenStarts: func(ctx context.Context, restart func(context.Context) error) error { return restart(ctx) },
 		Logger:        slog.New(slog.DiscardHandler),
 	}}
@@ -154,4 +155,11 @@ func TestRestartWaitsForTheStartsInFlight(t *testing.T) {
 	m.BetweenStarts = func(context.Context, func(context.Context) error) error { return context.Canceled }
 	m.expectError(m.restartContainerd(t.Context()), context.Canceled, "")
 	m.expectCalls("systemctl reset-failed containerd.service\n")
+}
+
+func TestInhibitorLockPreventsAReboot(t *testing.T) {
+	m := newMachine(t)
+	m.Inhibited = func(context.Context) bool { return true }
+	m.expectError(m.reboot(t.Context(), m.BootID), errdefs.ErrFailedPrecondition, "inhibitor lock")
+	m.expectCalls("")
 }
