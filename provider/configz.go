@@ -36,7 +36,7 @@ func (o *Options) configz(env *component.Env) func(context.Context) *kubeletconf
 		c.Port = int32(env.KubeletAPI.Port())
 		if facts := env.Monitor.Facts(); facts != nil {
 			c.CgroupDriver, c.PodLogsDir = facts.CgroupDriver, facts.PodLogsDir
-			c.SingleProcessOOMKill = new(facts.CgroupVersion != 2)
+			c.SingleProcessOOMKill = new(o.SingleProcessOOMKill || facts.CgroupVersion != 2)
 		}
 		if node := env.Status.Node(); node != nil {
 			c.ProviderID = node.Spec.ProviderID

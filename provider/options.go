@@ -97,6 +97,8 @@ type Options struct {
 	MaxPIDs int64
 	// LimitedSwap gives containers of Burstable pods a share of the host's swap. Otherwise no container may swap.
 	LimitedSwap bool
+	// SingleProcessOOMKill lets the kernel kill one process of a container on cgroup v2, instead of all of them.
+	SingleProcessOOMKill bool
 	// UnsafeSysctls lists the sysctls that pods may set in addition to the safe ones, as names or as prefixes ending in "*".
 	UnsafeSysctls []string
 
@@ -172,7 +174,8 @@ func (o *Options) podSettings() settings.Pods {
 	return settings.Pods{
 		ClusterDNS: o.ClusterDNS, ClusterDomain: o.ClusterDomain, ResolvConf: o.ResolvConf, MaxPods: o.MaxPods,
 		MaxParallelStarts: o.MaxParallelStarts, MaxPIDs: o.MaxPIDs, NoPodCgroups: o.NoPodCgroups, LimitedSwap: o.LimitedSwap,
-		UnsafeSysctls: o.UnsafeSysctls, Eviction: o.Eviction, PrimaryFamily: o.primaryFamily,
+		SingleProcessOOMKill: o.SingleProcessOOMKill,
+		UnsafeSysctls:        o.UnsafeSysctls, Eviction: o.Eviction, PrimaryFamily: o.primaryFamily,
 	}
 }
 

@@ -48,7 +48,7 @@ var nodeFlagGroups = []flagGroup{
 	}},
 	{"Resource", []string{
 		"max-pods", "capacity", "system-reserved", "kube-reserved", "cgroups-per-qos", "pod-max-pids", "memory-swap-behavior",
-		"max-parallel-starts",
+		"single-process-oom-kill", "max-parallel-starts",
 	}},
 	{"Eviction", []string{
 		"eviction-hard", "eviction-soft", "eviction-soft-grace-period", "eviction-max-pod-grace-period", "eviction-minimum-reclaim",

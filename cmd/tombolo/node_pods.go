@@ -34,7 +34,7 @@ func (o *nodeOptions) addPodFlags(fs *pflag.FlagSet) {
 	fs.IntVar(&o.MaxParallelStarts, "max-parallel-starts", 0,
 		"maximum number of new pods that start in parallel; 0 selects 8 or more, depending on the host's CPU count and network latency")
 	fs.IntVar(&o.MaxParallelPulls, "max-parallel-pulls", provider.DefaultParallelPulls,
-		"maximum number of parallel image pulls; further pulls are queued. The kubelet's default is 1")
+		"maximum number of images that are pulled in parallel; further ones are queued. The kubelet's default is 1")
 	acceptKubeletKey(fs, "max-parallel-pulls", "maxParallelImagePulls")
 	fs.StringVar(&o.SeccompProfileDir, "seccomp-profile-dir", "", "directory of seccomp profiles that the node process copies to the host "+
 		"when a pod references one (localhostProfile). Other profiles must already be on the host, in the seccomp subdirectory of "+
@@ -45,6 +45,9 @@ func (o *nodeOptions) addPodFlags(fs *pflag.FlagSet) {
 	acceptKubeletKey(fs, "pod-max-pids", "podPidsLimit")
 	fs.StringVar(&o.swapBehavior, "memory-swap-behavior", noSwap, "swap available to containers: NoSwap, or LimitedSwap for a share "+
 		"proportional to the memory request (Burstable pods on cgroup v2 hosts only)")
+	fs.BoolVar(&o.SingleProcessOOMKill, "single-process-oom-kill", false, "on cgroup v2, kill only one process of a container that runs "+
+		"out of memory, instead of all of them")
+	acceptKubeletKey(fs, "single-process-oom-kill", "singleProcessOOMKill")
 	fs.StringSliceVar(&o.UnsafeSysctls, "allowed-unsafe-sysctls", nil,
 		"comma-separated unsafe sysctls, or patterns ending in *, that pods may set in addition to the safe sysctls")
 	fs.StringSliceVar(&o.ClusterDNS, "cluster-dns", nil, "comma-separated IP addresses of the cluster DNS service; discovered by "+

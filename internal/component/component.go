@@ -132,6 +132,8 @@ type Hooks struct {
 	ReadyChecks []func() error
 	// Faults return conditions as nodestatus.Options.Faults does.
 	Faults []func() []v1.NodeCondition
+	// PodAddresses is nodestatus.Options.PodAddresses. It is nil without a limit.
+	PodAddresses func() (count int, certain bool)
 	// Observers are called after a change of a pod, of an object that it references, or of the network's snapshot.
 	Observers []func()
 }
@@ -152,6 +154,14 @@ func (h *Hooks) AllFaults() (all []v1.NodeCondition) {
 		all = append(all, faults()...)
 	}
 	return all
+}
+
+// CountPodAddresses returns the result of PodAddresses, or no limit.
+func (h *Hooks) CountPodAddresses() (count int, certain bool) {
+	if h.PodAddresses == nil {
+		return 0, true
+	}
+	return h.PodAddresses()
 }
 
 // Changed calls the Observers.

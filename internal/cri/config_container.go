@@ -37,8 +37,10 @@ type ContainerInput struct {
 	NodeMemoryBytes uint64
 	// NodeCPUIDs is an exclusive upper bound on the node's CPU IDs.
 	NodeCPUIDs int
-	// CgroupVersion is the node's cgroup version. With cgroup v2, an OOM kill terminates all of a container's processes.
-	CgroupVersion int
+	// CgroupVersion is the node's cgroup version. With cgroup v2, an OOM kill terminates all of a container's processes,
+	// unless SingleProcessOOMKill is set.
+	CgroupVersion        int
+	SingleProcessOOMKill bool
 	// HugePageSizes are the node's huge page sizes in bytes, in ascending order.
 	HugePageSizes []int64
 	// Swap is the node's swap capacity and swap behavior.

@@ -60,6 +60,9 @@ func containerResources(in ContainerInput) *runtimeapi.LinuxContainerResources {
 	out.HugepageLimits = hugePageLimits(in)
 	if in.CgroupVersion == 2 {
 		out.Unified = map[string]string{"memory.oom.group": "1"}
+		if in.SingleProcessOOMKill {
+			out.Unified["memory.oom.group"] = "0"
+		}
 		if in.Swap.Control {
 			out.Unified["memory.swap.max"] = strconv.FormatInt(swapLimit(in), 10)
 		}

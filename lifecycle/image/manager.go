@@ -7,13 +7,11 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"math"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"golang.org/x/sync/semaphore"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/record"
@@ -65,8 +63,8 @@ type Options struct {
 	Providers CredentialProviders
 	Clock     clock.Clock
 	Recorder  record.EventRecorder
-	// MaxParallelPulls limits concurrent pulls on the node; further pulls are queued. Zero means unlimited, although each pod
-	// still pulls one image at a time. One matches the kubelet's serializeImagePulls. Hung pulls count toward the limit.
+	// MaxParallelPulls limits the images that the node pulls at once; further ones are queued. Zero means unlimited, although each pod
+	// still pulls one image at a time. Hung pulls count toward the limit.
 	MaxParallelPulls int
 	Logger           *slog.Logger
 	Registerer       prometheus.Registerer
@@ -78,7 +76,7 @@ type Manager struct {
 	access  *accessTracker
 	metrics *metrics
 	backoff *pullBackoff
-	slots   *semaphore.Weighted // enforces MaxParallelPulls
+	slots   *pullSlots
 
 	// intentMu is write-locked to remove an expired intent record and read-locked to write a new one.
 	intentMu sync.RWMutex
@@ -88,16 +86,12 @@ type Manager struct {
 
 // New returns a Manager.
 func New(o Options) *Manager {
-	slots := int64(math.MaxInt64)
-	if o.MaxParallelPulls > 0 {
-		slots = int64(o.MaxParallelPulls)
-	}
 	return &Manager{
 		opts:    o,
 		access:  newAccessTracker(),
 		metrics: newMetrics(o.Registerer),
 		backoff: newPullBackoff(o.Clock),
-		slots:   semaphore.NewWeighted(slots),
+		slots:   newPullSlots(o.MaxParallelPulls),
 	}
 }
 

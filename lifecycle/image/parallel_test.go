@@ -6,6 +6,7 @@ package image
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"strings"
 	"testing"
@@ -135,4 +136,26 @@ func TestSizeBucketsMatchKubelet(t *testing.T) {
 			t.Errorf("%d bytes: %s, want %s", tc.bytes, got, tc.want)
 		}
 	}
+}
+
+func TestPodsThatWaitForOneImageTakeOneSlot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := New(Options{
+			Logger: slog.New(slog.DiscardHandler), Images: slowImages(), Records: newFakeRecords(), Clock: clock.RealClock{}, Recorder: &events{},
+			MaxParallelPulls: 2,
+		})
+		for i := range 10 {
+			pod := testPod(fmt.Sprint("large-", i), "hang:v1", v1.PullAlways)
+			go func() { _, _ = m.EnsureImage(t.Context(), pod, &pod.Spec.Containers[0], nil, nil) }() // ends with the test
+		}
+		synctest.Wait()
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		for _, image := range []string{"small:v1", "other:v1"} {
+			pod := testPod(image, image, v1.PullAlways)
+			if _, err := m.EnsureImage(ctx, pod, &pod.Spec.Containers[0], nil, nil); err != nil {
+				t.Error(err)
+			}
+		}
+	})
 }

@@ -32,10 +32,11 @@ func (m *Manager) pull(ctx context.Context, r *request) (string, error) {
 	}
 	m.event(r, v1.EventTypeNormal, eventPulling, fmt.Sprintf("Pulling image %q", r.named))
 	queued := m.opts.Clock.Now()
-	if err := m.slots.Acquire(ctx, 1); err != nil {
+	release, err := m.slots.acquire(ctx, normalized(r.image))
+	if err != nil {
 		return "", fmt.Errorf("waiting to pull image %q: %w", r.named, err)
 	}
-	defer m.slots.Release(1)
+	defer release()
 	began := m.opts.Clock.Now()
 	stop := m.reportProgress(ctx, r, began)
 	ref, err := m.pullWith(ctx, r, credentials)

@@ -187,7 +187,7 @@ func (b *configBuilder) containerInput(
 		Env: env.Env, Command: env.Command, Args: env.Args, Mounts: mounts, Devices: devices, Identity: b.opts.Identity, TargetID: target,
 		NodeMemoryBytes: b.facts.MemoryBytes, NodeCPUIDs: max(b.facts.CPUs, b.facts.CPUIDs), CgroupVersion: b.facts.CgroupVersion,
 		HugePageSizes: hugePageSizes(b.facts), IDs: b.ids, SeccompDir: profiles, VolumeGroups: b.opts.Volumes.SupplementalGroups(b.pod),
-		Swap: b.opts.Settings.Swap(b.facts),
+		Swap: b.opts.Settings.Swap(b.facts), SingleProcessOOMKill: b.opts.Settings.SingleProcessOOMKill,
 	}, nil
 }
 

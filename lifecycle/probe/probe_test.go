@@ -19,6 +19,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/client-go/tools/record"
@@ -463,6 +464,22 @@ func TestInitialDelayCountsFromObservedStart(t *testing.T) {
 			t.Errorf("tried at %v, want 58s first", tries)
 		}
 	})
+}
+
+func TestRestartedProcessRepeatsNoInitialDelay(t *testing.T) {
+	for age, want := range map[time.Duration]time.Duration{time.Hour: 0, 101 * time.Second: 50 * time.Second, -time.Hour: 150 * time.Second} {
+		inWorld(t, func(w *world) {
+			w.shows("a", "1", cri.ContainerRunning)
+			pod := testPod("a", readiness(func(p *v1.Probe) { p.InitialDelaySeconds = 150 }))
+			running := &v1.ContainerStateRunning{StartedAt: metav1.NewTime(w.m.opts.Clock.Now().Add(-age))}
+			pod.Status.ContainerStatuses = []v1.ContainerStatus{{Name: "main", ContainerID: "containerd://1", State: v1.ContainerState{Running: running}}}
+			w.m.Sync(pod)
+			w.pass(3 * time.Minute)
+			if tries := w.triedAt("1"); len(tries) == 0 || tries[0] < want || tries[0] > want+defaultPeriod {
+				t.Errorf("a container of the age %s was probed at %v, want %s first", age, tries, want)
+			}
+		})
+	}
 }
 
 func TestContainerIsNotProbedDuringPostStartHook(t *testing.T) {

@@ -47,7 +47,7 @@ type worker struct {
 	id      string     // ID of the container being probed
 	stopped bool
 
-	// since is when the container was first seen running. probed is true once it has been probed.
+	// since is when the initial delay began. probed is true once it has been probed.
 	since  time.Time
 	probed bool
 	// hold suspends probing until the container is replaced.
@@ -142,7 +142,7 @@ func (w *worker) tick(begin time.Time, woken bool) time.Duration {
 	}
 	w.trackContainer(pod, cs)
 	if cs.State == cri.ContainerRunning && w.since.IsZero() {
-		w.since = begin
+		w.since = runningSince(pod, cs, begin)
 	}
 	switch {
 	case cs.State == cri.ContainerExited && w.key.kind == podrules.ReadinessProbe:
@@ -183,6 +183,17 @@ func (w *worker) trackContainer(pod *v1.Pod, cs *cri.ContainerStatus) {
 		w.publish(podrules.ProbeSucceeded)
 		w.hold = true
 	}
+}
+
+// runningSince returns now, unless an earlier process has published the container's start. It then takes the later of that time and the
+// runtime's, so that a skewed clock shortens no delay.
+func runningSince(pod *v1.Pod, cs *cri.ContainerStatus, now time.Time) time.Time {
+	st := podrules.Published(pod, cs.Name)
+	if st == nil || st.ContainerID != cri.APIContainerID(cs.ID) || st.State.Running == nil || st.State.Running.StartedAt.IsZero() {
+		return now
+	}
+	published := st.State.Running.StartedAt.Add(time.Second) // the API truncates it
+	return now.Add(-max(min(now.Sub(published), now.Sub(cs.StartedAt)), 0))
 }
 
 // shownStarted reports whether the pod's API status shows this container instance as started.

@@ -29,6 +29,8 @@ type Pods struct {
 	NoPodCgroups bool `json:"noPodCgroups,omitempty"`
 	// LimitedSwap gives the containers of Burstable pods a share of the host's swap. See cri.Swap.
 	LimitedSwap bool `json:"limitedSwap,omitempty"`
+	// SingleProcessOOMKill is the kubelet setting of that name.
+	SingleProcessOOMKill bool `json:"singleProcessOOMKill,omitempty"`
 	// UnsafeSysctls lists the sysctls that pods may set in addition to the safe ones. See admission.ValidateSysctlPattern.
 	UnsafeSysctls []string `json:"unsafeSysctls,omitempty"`
 	// Eviction, if set, enables node-pressure eviction.

@@ -66,6 +66,8 @@ type Options struct {
 	Client kubernetes.Interface
 	// Watches is the client that watches the Node. It must not have a request timeout.
 	Watches kubernetes.Interface
+	// PodAddresses, if set, returns how many pods can get an address, or 0 for no limit, and whether the host has confirmed that.
+	PodAddresses func() (count int, certain bool)
 	// Pressure returns the pressure conditions that are true.
 	Pressure func() []v1.NodeConditionType
 	// Devices returns the extended resources of device plugins, and whether the host has reported them. It must not block.
@@ -92,6 +94,7 @@ type Controller struct {
 	outages      outages
 	cordoned     bool
 	overReserved bool
+	podsCapped   bool
 	sent         *v1.Node
 	sentAt       time.Time
 	imagesAt     time.Time
@@ -231,6 +234,7 @@ func (c *Controller) compute(ctx context.Context, s *machine.State) *v1.Node {
 	default:
 		return nil
 	}
+	c.limitPods(node)
 	node.Status.NodeInfo.KubeletVersion = limitVersion(c.opts.Config.KubeletVersion, c.server.info)
 	var prior []v1.NodeCondition
 	if api != nil {

@@ -53,6 +53,13 @@ func Component(s netconfig.Settings, snapshots bool) component.Component {
 		e.Admit = admission.Handlers{agents.Handler(c.status.builtIn.get), agents.MultusHandler(c.status.builtIn.get, c.status.metaPlugin.Load)}
 		env.Network = component.Network{Snapshot: c.snapshots.Snapshot, ReplacesHostIPs: c.scope.ReplacesHostIPs, Policy: s.NetworkPolicy}
 		env.Network.BuiltIn = c.status.builtIn.get
+		env.PodAddresses = func() (count int, certain bool) {
+			builtIn, known := c.status.builtIn.get()
+			if known && !builtIn {
+				return 0, true
+			}
+			return s.PodAddresses(), known
+		}
 		env.Network.Report = c.status.report.Load
 		env.Network.Starting = c.startup.err
 		env.Faults = append(env.Faults, c.Faults)

@@ -150,3 +150,16 @@ func (s *Settings) Decide(host *networkpb.InspectResponse) (d Decision) {
 	}
 	return d
 }
+
+// PodAddresses returns how many pods the built-in pod network has addresses for, which is 253 in a claimed /24.
+func (s *Settings) PodAddresses() int {
+	const claimedBits, maxBits, reserved = 8, 16, 3 // the first address, the router's and the last
+	if len(s.PodCIDRs) == 0 {
+		return 1<<claimedBits - reserved
+	}
+	bits := maxBits
+	for _, cidr := range s.PodCIDRs {
+		bits = min(bits, cidr.Addr().BitLen()-cidr.Bits())
+	}
+	return 1<<bits - reserved
+}
