@@ -209,6 +209,8 @@ func NotRun() map[Key]string {
 
 		{platforms, published + ` --set gateway.namespace=kube-system \`}: "it needs Talos; TestTalosAdmitsTheGatewayOfItsCommand uses its flags",
 
+		{platforms, "kubectl taint nodes -l tombolo.dev/virtual-node node.cilium.io/agent-not-ready-"}: "it needs Cilium; TestBesideCilium runs it",
+
 		{"docs/network.md", "kubectl tombolo status burst-0"}: "it needs the reader's node",
 
 		{burstGuide, "kubectl create namespace tombolo"}:                                   "it needs AWS credentials",
@@ -218,8 +220,8 @@ func NotRun() map[Key]string {
 
 		{"docs/images.md", `kubectl -n tombolo create secret generic ecr-credentials --from-literal AWS_REGION=eu-west-1 \`}: "it needs AWS; TestECRLoginWritesAPullSecret runs the Job's script",
 
-		{gpuGuide, "nvidia-ctk runtime configure --runtime=containerd"}:     "it needs NVIDIA's driver and toolkit",
-		{gpuGuide, "kubectl label node edge-1 nvidia.com/gpu.present=true"}: "it needs a GPU and NVIDIA's chart repository",
+		{gpuGuide, "nvidia-ctk runtime configure --runtime=containerd --config-source=command"}: "it needs NVIDIA's driver and toolkit",
+		{gpuGuide, "kubectl label node edge-1 nvidia.com/gpu.present=true"}:                     "it needs a GPU and NVIDIA's chart repository",
 
 		{uninstall, "tombolo host uninstall --force --timeout 0s"}: "it needs systemd: make e2e-vm",
 

@@ -196,6 +196,8 @@ func try(t *testing.T, conformer *chart.Conformer, text string) (kind string, er
 		return object, conformer.Check(t.Context(), text)
 	case content["datasource_list"] != nil: // package driver tests it
 		return "a configuration of cloud-init", nil
+	case content["ipMasqAgent"] != nil: // TestBesideCilium has them
+		return "values of Cilium's chart", nil
 	case content["site"] != nil:
 		release, example := fmt.Sprint("shop-", content["site"]), filepath.Join(repository, "examples/shop")
 		_, err := chart.Helm(t.Context(), "template", release, example, "--values", writeValues(t, text), "--set", "image=shop")
