@@ -144,6 +144,7 @@ linters:
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/konnectivity/node, desc: *node}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/offline/node, desc: *node}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/openshift/node, desc: *node}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/otherpolicy/node, desc: *node}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/pool/node, desc: *node}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/prepull/node, desc: *node}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/shutdown/node, desc: *node}

@@ -50,7 +50,7 @@ var sections = []section{
 		from: []string{
 			"lifecycle/", "provider/", "link/", "internal/engine/", "internal/link/", "internal/node/", "internal/feature/imagemirror/node/",
 			"internal/feature/network/node/", "internal/feature/plugins/engine/", "internal/feature/upgrade/node/",
-			"internal/feature/network/otherpolicy/", "internal/feature/network/sharedwatch/",
+			"internal/feature/otherpolicy/", "internal/feature/network/sharedwatch/",
 		},
 	},
 	{

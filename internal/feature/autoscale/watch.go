@@ -25,7 +25,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/otherpolicy"
+	"github.com/tombolo-dev/tombolo/internal/otherpolicy"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )

@@ -13,9 +13,9 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/gate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/lbgate"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/otherpolicy"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/internal/lbgate"
+	"github.com/tombolo-dev/tombolo/internal/otherpolicy"
 )
 
 // Cluster holds the API objects that the scheduling simulation reads.

@@ -13,7 +13,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/otherpolicy"
+	"github.com/tombolo-dev/tombolo/internal/otherpolicy"
 )
 
 // otherPolicyFindings names each kind of policy that Tombolo does not evaluate, and of which the cluster has an object.

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/network/otherpolicy"
+	"github.com/tombolo-dev/tombolo/internal/otherpolicy"
 	"github.com/tombolo-dev/tombolo/test/repo"
 )
 

@@ -32,8 +32,9 @@ var explainedTaints = []string{"virtual-kubelet.io/", "tombolo.dev/", "node.kube
 func taintFindings(ctx context.Context, client kubernetes.Interface, nodes []v1.Node) (findings []diagnostics.Finding) {
 	tainted := map[string][]*v1.Node{}
 	for i := range nodes {
-		for _, key := range foreignTaints(&nodes[i]) {
-			tainted[key] = append(tainted[key], &nodes[i])
+		node := &nodes[i]
+		for _, key := range foreignTaints(node) {
+			tainted[key] = append(tainted[key], node)
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(tainted)) {

@@ -25,12 +25,12 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/capture"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/icmprelay"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/packets"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/util/denial"
 	"github.com/tombolo-dev/tombolo/internal/util/prestop"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
@@ -162,16 +162,11 @@ func Run(ctx context.Context, o Options) (err error) {
 		case <-ctx.Done():
 			return nil
 		case <-changed:
-			if !g.readDirectory(watch) {
-				continue
-			}
-			if err := r.Attach(g.claims.cidrs()); err != nil {
-				o.Logger.Warn("Failed to change the gateway's routes", "error", err)
+			if g.readDirectory(watch) {
+				g.route(r)
 			}
 		case <-removals:
-			if err := r.Attach(g.claims.cidrs()); err != nil {
-				o.Logger.Warn("Failed to restore the gateway's routes", "error", err)
-			}
+			g.route(r)
 		case <-ticker.C():
 			g.claims.update(g.directory.Load().Claimed(), o.Clock.Now())
 			if err := errors.Join(r.Attach(g.claims.cidrs()), g.renewToken(ctx)); err != nil && ctx.Err() == nil {
@@ -179,6 +174,13 @@ func Run(ctx context.Context, o Options) (err error) {
 			}
 			g.claim(r)
 		}
+	}
+}
+
+// route changes or restores the routes. The periodic repair follows a failure.
+func (g *gateway) route(r *router.Gateway) {
+	if err := r.Attach(g.claims.cidrs()); err != nil {
+		g.Logger.Warn("Failed to update the gateway's routes", "error", err)
 	}
 }
 
@@ -217,7 +219,7 @@ func (g *gateway) watch(ctx context.Context, running *sync.WaitGroup, changed ch
 		if err == nil && g.NodeName != "" {
 			g.pods, err = newLocalPods(attempt, g.Client, g.NodeName, g.Clock)
 		}
-		err = objectcache.ConfirmDenial(attempt, g.Client, err)
+		err = denial.Confirm(attempt, g.Client, err)
 		if cancel(); err == nil {
 			err = g.renewToken(ctx)
 		}

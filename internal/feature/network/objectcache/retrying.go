@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/denial"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
@@ -50,7 +51,7 @@ func outlastOutage[T any](ctx context.Context, client kubernetes.Interface, clk 
 	if isOutage(err) && ctx.Err() == nil {
 		klog.FromContext(ctx).Error(err, "Failed to reach the API server, will retry") // in place of the informer's line
 	}
-	for isOutage(ConfirmDenial(ctx, client, err)) && backoff.Sleep(ctx, clk, wait.Jitter(minRetryDelay, 1)) {
+	for isOutage(denial.Confirm(ctx, client, err)) && backoff.Sleep(ctx, clk, wait.Jitter(minRetryDelay, 1)) {
 		result, err = request()
 	}
 	return result, err

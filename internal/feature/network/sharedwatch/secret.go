@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
+	"github.com/tombolo-dev/tombolo/internal/util/denial"
 )
 
 const (
@@ -35,7 +35,7 @@ func readSecret(ctx context.Context, client kubernetes.Interface, name types.Nam
 	defer cancel()
 	secret, err := client.CoreV1().Secrets(name.Namespace).Get(ctx, name.Name, metav1.GetOptions{})
 	if err != nil {
-		return nil, fmt.Errorf("reading Secret %s: %w", name, objectcache.ConfirmDenial(ctx, client, err))
+		return nil, fmt.Errorf("reading Secret %s: %w", name, denial.Confirm(ctx, client, err))
 	}
 	return secret, nil
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/containerd/errdefs"
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
+	"github.com/tombolo-dev/tombolo/internal/util/denial"
 )
 
 const (
@@ -38,7 +38,7 @@ func (c Credentials) TryWithin(
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	try := func(client kubernetes.Interface) error {
-		return objectcache.ConfirmDenial(ctx, client, use(ctx, client))
+		return denial.Confirm(ctx, client, use(ctx, client))
 	}
 	if c.Account == nil {
 		return c.Client, try(c.Client)

@@ -17,11 +17,11 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/lbgate"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/lbgate"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 

@@ -1,7 +1,8 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-package objectcache
+// Package denial tells a missing permission from an API server that is starting.
+package denial
 
 import (
 	"context"
@@ -14,9 +15,9 @@ import (
 
 var errStarting = fmt.Errorf("the API server has not loaded its RBAC rules yet: %w", errdefs.ErrUnavailable)
 
-// ConfirmDenial returns err, unless that is a denial by an API server that has just started. Such a server even denies a request for
+// Confirm returns err, unless that is a denial by an API server that has just started. Such a server even denies a request for
 // its version, and the result is then Unavailable.
-func ConfirmDenial(ctx context.Context, client kubernetes.Interface, err error) error {
+func Confirm(ctx context.Context, client kubernetes.Interface, err error) error {
 	if !apierrors.IsForbidden(err) {
 		return err
 	}

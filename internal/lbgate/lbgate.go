@@ -10,8 +10,7 @@ import (
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
-
-	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
+	"k8s.io/utils/ptr"
 )
 
 // The readiness gate of GKE's network endpoint groups, and the prefix of those of the AWS Load Balancer Controller.
@@ -40,7 +39,8 @@ func SelectsHosts(pod *v1.Pod) bool {
 			return true
 		}
 	}
-	for _, term := range agents.RequiredTerms(&pod.Spec) {
+	affinity := ptr.Deref(ptr.Deref(pod.Spec.Affinity, v1.Affinity{}).NodeAffinity, v1.NodeAffinity{})
+	for _, term := range ptr.Deref(affinity.RequiredDuringSchedulingIgnoredDuringExecution, v1.NodeSelector{}).NodeSelectorTerms {
 		for _, r := range term.MatchExpressions {
 			if (r.Operator == v1.NodeSelectorOpIn || r.Operator == v1.NodeSelectorOpExists) && isOwn(r.Key, r.Values...) {
 				return true

@@ -24,7 +24,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/component"
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/otherpolicy"
+	"github.com/tombolo-dev/tombolo/internal/otherpolicy"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"

@@ -15,7 +15,7 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/tools/record"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/network/otherpolicy"
+	"github.com/tombolo-dev/tombolo/internal/otherpolicy"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 )
 

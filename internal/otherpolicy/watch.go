@@ -19,8 +19,8 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/denial"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
@@ -119,7 +119,7 @@ func (w *Watch) discover(ctx context.Context, running *sync.WaitGroup) error {
 	defer cancel()
 	var list metav1.APIGroupList
 	err := w.discovery.Get().AbsPath("/apis").Do(attempt).Into(&list)
-	if err = objectcache.ConfirmDenial(attempt, w.api, err); err != nil && !apierrors.IsForbidden(err) {
+	if err = denial.Confirm(attempt, w.api, err); err != nil && !apierrors.IsForbidden(err) {
 		return err
 	}
 	var groups []string
@@ -131,7 +131,7 @@ func (w *Watch) discover(ctx context.Context, running *sync.WaitGroup) error {
 			continue
 		}
 		_, err := w.client.Resource(kind.GroupVersionResource).List(attempt, metav1.ListOptions{Limit: 1})
-		switch err = objectcache.ConfirmDenial(attempt, w.api, err); {
+		switch err = denial.Confirm(attempt, w.api, err); {
 		case err == nil:
 			w.start(ctx, running, kind)
 		case apierrors.IsNotFound(err):
