@@ -281,10 +281,11 @@ func checkHTTP(ctx context.Context, client *http.Client, url string) error {
 	return nil
 }
 
-// Ports are chosen below the kernel's ephemeral range, where an outgoing connection could take a port before it is bound.
+// Ports are chosen below the kernel's ephemeral range, where an outgoing connection could take a port before it is bound. They are
+// also below the NodePorts, which a node process listens on beside its own ports.
 const (
 	firstPort = 12000
-	lastPort  = 32000
+	lastPort  = 30000
 )
 
 // portsTaken counts the allocated ports, so that no two callers get the same one. Each process starts at a different offset.
