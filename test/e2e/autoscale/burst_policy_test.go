@@ -78,7 +78,7 @@ func TestBurstPolicyMutatesOnlyPodsThatMayBurst(t *testing.T) {
 		"selects any host":       {spec: `{nodeSelector: {tombolo.dev/virtual-node: "true"}}`, want: mutated},
 		"own tolerations":        {spec: `{tolerations: [` + both + `]}`, want: open},
 		"tolerates everything":   {spec: `{tolerations: [{operator: Exists}]}`, want: strings.Replace(open, both, `{operator: Exists}`, 1)},
-		"load balancer's target": {spec: `{` + gkeGate + `}`},
+		"load balancer's target": {spec: `{` + gkeGate + `}`, want: strings.Replace(open, tolerated, "", 1)},
 		"target on a host":       {spec: `{nodeSelector: {tombolo.dev/pool: site}, ` + gkeGate + `}`, want: open},
 		"other readiness gate":   {spec: `{readinessGates: [{conditionType: example.com/warm}]}`, want: mutated},
 		"other namespace":        {metadata: `{namespace: default}`},
