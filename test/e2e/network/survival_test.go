@@ -160,6 +160,9 @@ func startSurvival(t *testing.T) *survival {
 			return s.MarkLines(h.Name+"-load") > 0 && s.MarkLines(h.Name+"-idle") > 0
 		})
 	}
+	for _, mark := range s.reports {
+		poll.Until(t, recoveryTimeout, "the first report in "+mark, func() bool { return s.MarkLines(mark) > 0 })
+	}
 	s.awaitTraffic("the start")
 	return s
 }
