@@ -188,8 +188,8 @@ func (w *worker) trackContainer(pod *v1.Pod, cs *cri.ContainerStatus) {
 // runningSince returns now, unless an earlier process has published the container's start. It then takes the later of that time and the
 // runtime's, so that a skewed clock shortens no delay.
 func runningSince(pod *v1.Pod, cs *cri.ContainerStatus, now time.Time) time.Time {
-	st := podrules.Published(pod, cs.Name)
-	if st == nil || st.ContainerID != cri.APIContainerID(cs.ID) || st.State.Running == nil || st.State.Running.StartedAt.IsZero() {
+	st := shownRunning(pod, cs)
+	if st == nil || st.State.Running.StartedAt.IsZero() {
 		return now
 	}
 	published := st.State.Running.StartedAt.Add(time.Second) // the API truncates it
@@ -198,8 +198,17 @@ func runningSince(pod *v1.Pod, cs *cri.ContainerStatus, now time.Time) time.Time
 
 // shownStarted reports whether the pod's API status shows this container instance as started.
 func shownStarted(pod *v1.Pod, cs *cri.ContainerStatus) bool {
+	st := shownRunning(pod, cs)
+	return st != nil && st.Started != nil && *st.Started
+}
+
+// shownRunning returns the container's status in the API if that shows this instance as running, and otherwise nil.
+func shownRunning(pod *v1.Pod, cs *cri.ContainerStatus) *v1.ContainerStatus {
 	st := podrules.Published(pod, cs.Name)
-	return st != nil && st.ContainerID == cri.APIContainerID(cs.ID) && st.State.Running != nil && st.Started != nil && *st.Started
+	if st == nil || st.ContainerID != cri.APIContainerID(cs.ID) || st.State.Running == nil {
+		return nil
+	}
+	return st
 }
 
 // due reports whether the probe may run. Liveness and readiness probes wait for the startup probe to succeed.

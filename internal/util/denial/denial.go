@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package denial tells a missing permission from an API server that is starting.
+// Package denial distinguishes an RBAC denial from the Forbidden errors that an API server returns during startup.
 package denial
 
 import (

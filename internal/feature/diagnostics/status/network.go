@@ -11,6 +11,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -80,9 +82,10 @@ func (v *clusterView) policyNames() (selecting, others []string) {
 }
 
 func (v *clusterView) selectsAPod(policy *networkingv1.NetworkPolicy) bool {
-	return slices.ContainsFunc(v.pods, func(pod v1.Pod) bool {
+	selector, err := metav1.LabelSelectorAsSelector(&policy.Spec.PodSelector)
+	return err == nil && slices.ContainsFunc(v.pods, func(pod v1.Pod) bool {
 		filtered := !pod.Spec.HostNetwork && !podrules.Terminal(pod.Status.Phase)
-		return filtered && pod.Namespace == policy.Namespace && matches(&policy.Spec.PodSelector, pod.Labels)
+		return filtered && pod.Namespace == policy.Namespace && selector.Matches(labels.Set(pod.Labels))
 	})
 }
 

@@ -202,8 +202,8 @@ func (d *Edge) open(c Connection, clientPort uint16, initial phase, next *tunnel
 // Connect serves an authorized flow as packets if it can, and otherwise like ports.Connect. Two UDP sessions of one socket can lead to the
 // same endpoint. The second one is then a flow from another port. A nil Edge resumes nothing, and dials the rest.
 func (d *Edge) Connect(flow *tunnel.Flow, ports *tunnel.SourcePorts, dialer net.Dialer) {
-	switch offer := flow.PacketOffer(); {
-	case d == nil && offer != nil && offer.Resumes():
+	switch {
+	case d == nil && flow.PacketOffer().Resumes():
 		flow.Confirm() // the opener takes this as the answer of a hop that has only flows
 		<-flow.Context().Done()
 	case d == nil || ports.Holds(flow.Target):
