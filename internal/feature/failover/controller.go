@@ -66,8 +66,9 @@ type controller struct {
 	// contactAt is the last successful probe, or the start. The controller deletes nothing before settledAt.
 	contactAt, settledAt time.Time
 	// tried holds the available Nodes for which a replica has already been moved, most recently at triedAt.
-	tried   sets.Set[types.UID]
-	triedAt time.Time
+	tried         sets.Set[types.UID]
+	triedAt       time.Time
+	respreadDelay time.Duration
 }
 
 // Run deletes the node pods of lost Nodes until ctx is canceled. It retries API errors indefinitely.

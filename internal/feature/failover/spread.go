@@ -15,8 +15,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 )
 
-// respreadPeriod is the time after which Nodes that had no room for a replica are tried again.
-const respreadPeriod = 10 * time.Minute
+// A replica that has landed on the same Node again is moved with a backoff between these delays. The other Nodes may have had no room, or
+// the scheduler may still have seen them as not ready.
+const firstRespread, lastRespread = time.Minute, 10 * time.Minute
 
 // spread has the scheduler place a replica again if all of them share a Node, and another Node has become available.
 func (c *controller) spread(ctx context.Context, nodes []*v1.Node) error {
@@ -27,6 +28,7 @@ func (c *controller) spread(ctx context.Context, nodes []*v1.Node) error {
 	}
 	if slices.ContainsFunc(active, func(pod *v1.Pod) bool { return pod.Spec.NodeName != active[0].Spec.NodeName }) {
 		c.tried = nil
+		c.respreadDelay = 0
 		return nil
 	}
 	youngest := active[len(active)-1]
@@ -34,7 +36,7 @@ func (c *controller) spread(ctx context.Context, nodes []*v1.Node) error {
 	for _, node := range alternatives(youngest, nodes) {
 		available.Insert(node.UID)
 	}
-	if c.Clock.Since(c.triedAt) >= respreadPeriod {
+	if c.Clock.Since(c.triedAt) >= c.respreadDelay {
 		c.tried = nil
 	}
 	if !c.tried.IsSuperset(available) {
@@ -42,6 +44,7 @@ func (c *controller) spread(ctx context.Context, nodes []*v1.Node) error {
 			return err
 		}
 		c.triedAt = c.Clock.Now()
+		c.respreadDelay = min(max(2*c.respreadDelay, firstRespread), lastRespread)
 		c.Logger.Info("Deleted a replica, so that it moves to another Node", "pod", youngest.Name, "node", youngest.Spec.NodeName)
 	}
 	c.tried = available
