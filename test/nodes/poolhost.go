@@ -32,6 +32,10 @@ func StartPoolHost(ctx context.Context, cluster *testbed.Cluster, binary string,
 		return "", fmt.Errorf("joining %s: %w", host.Name(), err)
 	}
 	const node = "node-0"
-	_, err = cluster.Kubectl(ctx, "wait", "--for=create", "--for=condition=Ready", "--timeout=2m", "node/"+node)
-	return node, err
+	for _, state := range []string{"create", "condition=Ready"} { // kubectl 1.34 takes only one --for
+		if _, err := cluster.Kubectl(ctx, "wait", "--for="+state, "--timeout=2m", "node/"+node); err != nil {
+			return "", err
+		}
+	}
+	return node, nil
 }
