@@ -35,7 +35,7 @@ func TestTokenCreateOutput(t *testing.T) {
 
 	noError(t, c.api.Tracker().Add(&v1.Service{
 		Namespace: "tombolo", Name: "state-link", Annotations: map[string]string{"tombolo.dev/endpoint": "wss://example.com/burst"}}))
-	data := create(exitSuccess, "#cloud-config-archive\n", "--output", "cloud-init", "--", "--leave-on-shutdown")
+	data := create(exitSuccess, "MIME-Version: 1.0\n\n#cloud-config-archive\n", "--output", "cloud-init", "--", "--leave-on-shutdown")
 	if !regexp.MustCompile(` https://example.com/burst/join.sh.* sh --leave-on-shutdown &&`).MatchString(data) {
 		t.Errorf("the user data lacks the Service's address or the flag:\n%s", data)
 	}

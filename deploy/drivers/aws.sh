@@ -61,7 +61,7 @@ with_watcher() {
 	newline='
 '
 	case $data in
-	"#cloud-config-archive$newline- "*) printf '%s\n' "${data%"$newline"}" ;;
+	"Content-Type: text/cloud-config-archive$newline"* | "#cloud-config-archive$newline- "*) printf '%s\n' "${data%"$newline"}" ;;
 	"#cloud-config$newline"* | '#!'* | '## template:'*)
 		printf '#cloud-config-archive\n- content: |\n'
 		printf '%s\n' "${data%"$newline"}" | sed 's/^/    /'

@@ -25,6 +25,7 @@ type archivePart struct{ Filename, Content string }
 
 func parseArchive(t *testing.T, userData string) (parts []archivePart) {
 	t.Helper()
+	userData = strings.TrimPrefix(userData, "Content-Type: text/cloud-config-archive\nMIME-Version: 1.0\n\n")
 	if err := yaml.UnmarshalStrict([]byte(userData), &parts); err != nil || !strings.HasPrefix(userData, "#cloud-config-archive\n") {
 		t.Fatalf("the user data is no archive (%v):\n%s", err, userData)
 	}

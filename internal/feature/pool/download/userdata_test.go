@@ -34,8 +34,9 @@ func newCloudMachine(t *testing.T, shell string) *machine {
 func (m *machine) runUserData(text string) (stderr string, status int) {
 	m.Helper()
 	var parts []struct{ Filename, Content string }
-	err := yaml.UnmarshalStrict([]byte(text), &parts)
-	if err != nil || !strings.HasPrefix(text, "#cloud-config-archive\n") || len(parts) != 1 ||
+	archive, labeled := strings.CutPrefix(text, "Content-Type: text/cloud-config-archive\nMIME-Version: 1.0\n\n")
+	err := yaml.UnmarshalStrict([]byte(archive), &parts)
+	if err != nil || !labeled || len(parts) != 1 ||
 		!strings.HasPrefix(parts[0].Content, "#!/bin/sh\n") || parts[0].Filename <= "runcmd" {
 		m.Fatalf("the user data is not one script that follows the image's runcmd (%v):\n%s", err, text)
 	}

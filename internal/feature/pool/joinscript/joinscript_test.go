@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/containerd/errdefs"
+	"sigs.k8s.io/yaml"
 
 	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
@@ -127,7 +128,7 @@ func TestUserDataIsTemplateOnlyForComputedProviderID(t *testing.T) {
 		"    ## template: jinja\n    #!/bin/sh\n": {"--provider-id", "aws:///{{ v1.availability_zone }}/{{ v1.instance_id }}"},
 		"    #!/bin/sh\n":                         {"--provider-id=metal://7", "--root=/{{"},
 	} {
-		if got := (Invitation{Flags: flags}).UserData(); !strings.HasPrefix(got, archiveHeader+want) || !strings.Contains(got, flags[1]) {
+		if got := (Invitation{Flags: flags}).UserData(); !strings.HasPrefix(got, archiveHeader+"|\n"+want) || !strings.Contains(got, flags[1]) {
 			t.Errorf("%q: want the header %q in:\n%s", flags, want, got)
 		}
 	}
@@ -137,5 +138,15 @@ func TestUserDataIsTemplateOnlyForComputedProviderID(t *testing.T) {
 func TestProofIsStable(t *testing.T) {
 	if got, want := Proof("0123456789ab", []byte{0xab, 0xcd}), "0123456789ab.669e97ed43f6656776af3dd043ecefba"; got != want {
 		t.Errorf("the proof is %s, want %s", got, want)
+	}
+}
+
+func TestUserDataEscapesWhatCloudInitWouldGarble(t *testing.T) {
+	got := Invitation{Flags: []string{"--root=/données"}}.UserData()
+	var parts []struct{ Content string }
+	_, archive, _ := strings.Cut(got, "\n\n")
+	err := yaml.Unmarshal([]byte(archive), &parts)
+	if err != nil || strings.Contains(got, "é") || len(parts) != 1 || !strings.Contains(parts[0].Content, "/données") {
+		t.Errorf("want ASCII that decodes to a script with the flag (%v):\n%s", err, got)
 	}
 }

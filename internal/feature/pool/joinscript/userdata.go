@@ -6,7 +6,9 @@ package joinscript
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/tombolo-dev/tombolo/deploy/systemd"
 )
@@ -48,10 +50,14 @@ done`
 // archiveHeader precedes the script. The user data is no cloud-config, whose runcmd would replace that of the machine's image or of the
 // cloud's vendor data, whatever its merge_how. cloud-init runs an instance's scripts in the order of their names, so this one follows
 // runcmd, which may prepare the disks or the network. Only root can read it.
-const archiveHeader = `#cloud-config-archive
+//
+// Without the MIME header, cloud-init 24.4 takes the archive for a cloud-config and crashes (canonical/cloud-init#5975).
+const archiveHeader = `Content-Type: text/cloud-config-archive
+MIME-Version: 1.0
+
+#cloud-config-archive
 - filename: tombolo
-  content: |
-`
+  content: `
 
 // UserData returns user data that stores the line as the machine's pending join, because cloud-init runs the script only once. The user
 // data of an image's build gives up instead: the image must not get a join that only prepares it.
@@ -80,6 +86,9 @@ func (i Invitation) archive(first []string, join string) string {
 	if strings.Contains(valueOf("--provider-id", i.Flags), "{{") {
 		script = "## template: jinja\n" + script
 	}
+	if strings.ContainsFunc(script, func(r rune) bool { return r > unicode.MaxASCII }) { // cloud-init's MIME parser garbles these
+		return archiveHeader + strconv.QuoteToASCII(script+"\n") + "\n"
+	}
 	const indent = "    "
-	return archiveHeader + indent + strings.ReplaceAll(script, "\n", "\n"+indent) + "\n"
+	return archiveHeader + "|\n" + indent + strings.ReplaceAll(script, "\n", "\n"+indent) + "\n"
 }
