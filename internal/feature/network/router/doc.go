@@ -52,7 +52,8 @@
 //
 // The router has its own conntrack timeouts, which are at least those of a node with kube-proxy: 120 s for UDP, 180 s for a UDP stream, 24
 // hours for an established TCP connection and one hour in CLOSE_WAIT. The gateway has the same if the kernel has
-// CONFIG_NF_CONNTRACK_TIMEOUT. The host's own timeouts are unchanged, and also apply to traffic to the internet and to a hostPort.
+// CONFIG_NF_CONNTRACK_TIMEOUT. The host's own timeouts, of which the installer raises one, also apply to traffic to the internet and to a
+// hostPort.
 //
 // # Firewalls and policy routing
 //

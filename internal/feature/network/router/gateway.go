@@ -264,7 +264,7 @@ func otherDestinations(name string) (destinations []netip.Prefix, err error) {
 	return destinations, nil
 }
 
-// setTimeoutPolicies is raiseConntrackTimeouts for a container, whose /proc/sys is read-only. A kernel without
+// setTimeoutPolicies sets the timeouts of tuneConntrack in a container, whose /proc/sys is read-only. A kernel without
 // CONFIG_NF_CONNTRACK_TIMEOUT keeps its defaults.
 func setTimeoutPolicies() {
 	_ = applyRules(func(conn *nftables.Conn) {

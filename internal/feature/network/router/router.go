@@ -82,7 +82,7 @@ func Ensure(c Config) (*Router, error) {
 		err = r.setUpHost()
 	}
 	if err == nil {
-		err = r.Do(raiseConntrackTimeouts) // the host's NAT rules have loaded nf_conntrack
+		err = r.Do(tuneConntrack) // the host's NAT rules have loaded nf_conntrack
 	}
 	if err != nil {
 		r.Close()

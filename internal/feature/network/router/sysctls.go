@@ -124,10 +124,14 @@ const (
 	udpStreamTimeout = 180
 )
 
-// raiseConntrackTimeouts raises the timeouts of the current namespace, which does not inherit the host's. They are absent until
-// nf_conntrack is loaded.
-func raiseConntrackTimeouts() error {
-	settings := map[string]string{}
+// liberalSysctl keeps conntrack from finding a packet outside the window invalid. Such a packet gets no NAT, and its receiver resets the
+// connection.
+const liberalSysctl = "netfilter/nf_conntrack_tcp_be_liberal"
+
+// tuneConntrack raises the timeouts of the current namespace, which does not inherit the host's, and sets liberalSysctl. These sysctls are
+// absent until nf_conntrack is loaded.
+func tuneConntrack() error {
+	settings := map[string]string{liberalSysctl: "1"}
 	for name, least := range map[string]int{
 		"tcp_timeout_established": establishedTimeout, "tcp_timeout_close_wait": closeWaitTimeout,
 		"udp_timeout": udpTimeout, "udp_timeout_stream": udpStreamTimeout,
