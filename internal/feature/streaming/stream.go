@@ -4,7 +4,6 @@
 package streaming
 
 import (
-	"bytes"
 	"slices"
 
 	"google.golang.org/protobuf/encoding/protodelim"
@@ -31,7 +30,7 @@ func NewStream(flow *tunnel.Flow) *Stream { return &Stream{tunnel.Reader{Flow: f
 // Write blocks while the peer does not read. It copies data, because the tunnel keeps each payload until the peer acknowledges it.
 func (s *Stream) Write(data []byte) (written int, _ error) {
 	for chunk := range slices.Chunk(data, networkpb.ChunkBytes) {
-		if err := s.Flow.Send(bytes.Clone(chunk)); err != nil {
+		if err := s.Flow.Send(networkpb.CopyPayload(chunk)); err != nil {
 			return written, err
 		}
 		written += len(chunk)

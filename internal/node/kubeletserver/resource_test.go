@@ -12,6 +12,7 @@ import (
 
 	"github.com/containerd/errdefs"
 	"github.com/google/go-cmp/cmp"
+	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	testingclock "k8s.io/utils/clock/testing"
 
@@ -42,6 +43,7 @@ func newUsageBed(t *testing.T, changes ...func(*bed, *Options)) (b *bed, broken 
 	eth0 := &runtimeapi.NetworkInterfaceUsage{Name: "eth0", RxBytes: number(11), RxErrors: number(0), TxBytes: number(12), TxErrors: number(1)}
 	broken = new(error)
 	return newBed(t, func(b *bed, o *Options) {
+		b.view.pods = append(b.view.pods, &v1.Pod{Namespace: "ns", Name: "used", UID: "uid-used"})
 		b.view.observed["uid-used"] = &cri.PodStatus{
 			UID: "uid-used", Sandboxes: []cri.SandboxStatus{{ID: "box", Ready: true, CreatedAt: noon.Add(-time.Hour)}},
 			Containers: []cri.ContainerStatus{

@@ -12,6 +12,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
@@ -61,30 +62,42 @@ func (u *usageReader) usage(ctx context.Context) ([]*podUsage, error) {
 // runtimeUsage fetches pod and container stats from the host. Containers that are not running are omitted.
 func (u *usageReader) runtimeUsage(ctx context.Context) ([]*podUsage, error) {
 	ctx = poll.Mark(ctx)
-	pods, err := u.runningContainerUsage(ctx)
-	if err != nil || len(pods) == 0 {
-		return pods, err
-	}
 	sandboxes, err := u.o.SandboxStats(ctx)
 	if err != nil {
 		u.o.Logger.Debug("Failed to get pod sandbox stats", "error", err)
-		return pods, nil
 	}
 	podLevel := map[types.UID]*runtimeapi.LinuxPodSandboxStats{}
+	var containers []*runtimeapi.ContainerStats
 	for _, sandbox := range sandboxes {
 		podLevel[types.UID(sandbox.GetAttributes().GetLabels()[cri.LabelPodUID])] = sandbox.GetLinux()
+		containers = append(containers, sandbox.GetLinux().GetContainers()...)
 	}
+	if err != nil || u.lacksAContainer(containers) { // containerd omits a pod whose sandbox has stopped, or has no cgroup
+		if containers, err = u.o.Stats(ctx); err != nil {
+			return nil, err
+		}
+	}
+	pods := u.runningContainerUsage(containers)
 	for _, pod := range pods {
 		pod.podLevel = podLevel[pod.uid]
 	}
 	return pods, nil
 }
 
-func (u *usageReader) runningContainerUsage(ctx context.Context) ([]*podUsage, error) {
-	stats, err := u.o.Stats(ctx)
-	if err != nil {
-		return nil, err
+// lacksAContainer reports whether a running container has no entry in stats.
+func (u *usageReader) lacksAContainer(stats []*runtimeapi.ContainerStats) bool {
+	measured := sets.New[string]()
+	for _, entry := range stats {
+		measured.Insert(entry.GetAttributes().GetId())
 	}
+	isMissing := func(c cri.ContainerStatus) bool { return c.State == cri.ContainerRunning && !measured.Has(c.ID) }
+	return slices.ContainsFunc(u.o.Pods.Pods(), func(pod *v1.Pod) bool {
+		status, err := u.o.Pods.RuntimeStatus(pod.UID)
+		return err == nil && slices.ContainsFunc(status.Containers, isMissing)
+	})
+}
+
+func (u *usageReader) runningContainerUsage(stats []*runtimeapi.ContainerStats) []*podUsage {
 	byUID := map[types.UID]*podUsage{}
 	var pods []*podUsage
 	for _, entry := range stats {
@@ -120,7 +133,7 @@ func (u *usageReader) runningContainerUsage(ctx context.Context) ([]*podUsage, e
 	slices.SortFunc(pods, func(a, b *podUsage) int {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name), cmp.Compare(a.uid, b.uid))
 	})
-	return pods, nil
+	return pods
 }
 
 // cpu returns the CPU usage of the pod's cgroup, or nil if it is unknown. The sum over containers is no substitute: it drops when

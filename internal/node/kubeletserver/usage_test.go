@@ -4,12 +4,14 @@
 package kubeletserver
 
 import (
+	"context"
 	"testing"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	testingclock "k8s.io/utils/clock/testing"
 )
 
@@ -44,5 +46,22 @@ func TestStatsTakeStartTimesFromTheStatusAfterAStepOfTheClock(t *testing.T) {
 				t.Errorf("after a step of %s, the pod started at %s and its container at %s, want %s and %s", step, pod.StartTime, got, podStart, containerStart)
 			}
 		})
+	}
+}
+
+func TestScrapeReadsEachContainerOnce(t *testing.T) {
+	b, _ := newUsageBed(t, func(b *bed, o *Options) {
+		delete(b.view.observed, "uid-web")
+		containers, _ := o.Stats(t.Context())
+		sandboxes, _ := o.SandboxStats(t.Context())
+		sandboxes[0].Linux.Containers = containers
+		o.SandboxStats = func(context.Context) ([]*runtimeapi.PodSandboxStats, error) { return sandboxes, nil }
+		o.Stats = func(context.Context) ([]*runtimeapi.ContainerStats, error) {
+			t.Error("the scrape has listed the containers' stats, which the sandboxes' stats include")
+			return containers, nil
+		}
+	})
+	if pods := b.summary(t, "").Pods; len(pods) != 1 || len(pods[0].Containers) != 2 {
+		t.Errorf("the summary has the pods %+v, want one with two containers", pods)
 	}
 }

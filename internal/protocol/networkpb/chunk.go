@@ -4,6 +4,7 @@
 package networkpb
 
 import (
+	"bytes"
 	"sync"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -23,6 +24,16 @@ var chunks = sync.Pool{New: func() any { return new([ChunkBytes]byte) }}
 
 // NewChunk returns ChunkBytes of memory with old content, which the caller must overwrite.
 func NewChunk() []byte { return chunks.Get().(*[ChunkBytes]byte)[:] } //nolint:errcheck // the pool holds only this type
+
+// CopyPayload returns a copy of data, in reused memory if it has ChunkBytes.
+func CopyPayload(data []byte) []byte {
+	if len(data) != ChunkBytes {
+		return bytes.Clone(data)
+	}
+	chunk := NewChunk()
+	copy(chunk, data)
+	return chunk
+}
 
 // RecycleChunk reuses the memory of a payload if it has ChunkBytes. Only the payload's owner may call it, as its last use. Not calling
 // it is always safe.
