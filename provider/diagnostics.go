@@ -54,6 +54,7 @@ func (h *statusHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.HostVersion = safetext.Short(facts.Version)
 		s.BootID = safetext.Short(facts.BootID)
 		s.HostIPs = h.monitor.HostIPs()
+		s.GPU = facts.GPU
 	}
 	node, host := h.conn.Leaves()
 	if node != nil {

@@ -5,6 +5,7 @@ package main
 
 import (
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -31,6 +32,16 @@ const (
 // allowUpgradesFlag is the consent of the host's owner to upgrades over the link.
 const allowUpgradesFlag = "allow-upgrades"
 
+const scratchDirFlag = "scratch-dir"
+
+// plainPath matches an absolute path that a systemd unit can name without quoting.
+var plainPath = regexp.MustCompile(`^/[\w./+-]+$`)
+
+func checkScratchDir(dir string) []error {
+	return errorIf(dir != "" && !plainPath.MatchString(dir),
+		"--%s %q: must be an absolute path of ASCII letters, digits and ._+-, e.g. /mnt/nvme", scratchDirFlag, dir)
+}
+
 // hostOptions are the flags of "tombolo host".
 type hostOptions struct {
 	// Options has the flags that need no parsing.
@@ -46,6 +57,8 @@ func (o *hostOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.Stack.RootDir, "root", defaultRootDir, "Tombolo's state directory on this machine, which holds data such as pod "+
 		"directories and volumes")
 	fs.StringVar(&o.Stack.PodLogsDir, "pod-logs-dir", defaultPodLogsDir, "directory for pod logs")
+	fs.StringVar(&o.Stack.ScratchDir, scratchDirFlag, "", "mount point of a disk for the pod directories, which hold the emptyDir volumes. "+
+		"No pod starts until the disk is mounted")
 	addHostSettings(fs, &o.Stack.Settings, "")
 	o.metadata.addFlags(fs)
 	fs.StringVar(&o.PolicyFile, "policy", "", "HostPolicy file that restricts what pods may do on this machine; defaults to "+
@@ -86,7 +99,7 @@ func (o *hostOptions) validate(onHost bool) error {
 	o.Stack.Socket = socketPath(o.Stack.Socket)
 	problems := slices.Concat(
 		checkAbsolute("containerd", o.Stack.Socket), checkAbsolute("root", o.Stack.RootDir), checkAbsolute("pod-logs-dir", o.Stack.PodLogsDir),
-		o.log.check(), o.Stack.Settings.Check(), o.metadata.check(), o.offline.check(o.Stdio),
+		checkScratchDir(o.Stack.ScratchDir), o.log.check(), o.Stack.Settings.Check(), o.metadata.check(), o.offline.check(o.Stdio),
 	)
 	if o.Stdio {
 		return usage(append(problems, o.checkStdio()...))

@@ -13,7 +13,7 @@ var hostFlagGroups = []flagGroup{
 		"registry-config-dir", "image-credential-provider-config", "image-credential-provider-bin-dir", "image-gc-high-threshold",
 		"image-gc-low-threshold",
 	}},
-	{"Storage and plugin", []string{"root", "pod-logs-dir", "container-log-max-size", "container-log-max-files", "plugins"}},
+	{"Storage and plugin", []string{"root", scratchDirFlag, "pod-logs-dir", "container-log-max-size", "container-log-max-files", "plugins"}},
 	{"Offline operation", []string{"offline-max", "offline-key-file"}},
 	{"Upgrade", []string{allowUpgradesFlag, "upgrade-timeout"}},
 	{"Logging and metrics", []string{"log-level", "log-format", "v", "metrics-address"}},

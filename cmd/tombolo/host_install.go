@@ -19,6 +19,7 @@ import (
 func newHostInstallCommand(p *process) *cobra.Command {
 	o := &hostJoinOptions{service: serviceOptions{install: true}}
 	var joinAtBoot bool
+	var scratchDir string
 	cmd := &cobra.Command{
 		Use:   "install TOKEN@ENDPOINT",
 		Short: "Make this machine a Node: set up containerd, join the cluster, and start 'tombolo host' as a service",
@@ -58,6 +59,9 @@ boot, and keeps trying until it has joined or the pool rejects the token.`,
 			if err != nil {
 				return err
 			}
+			if err := usage(checkScratchDir(scratchDir)); err != nil {
+				return err
+			}
 			if err := o.keepLeaveOnShutdown(cmd, p, j); err != nil {
 				return err
 			}
@@ -70,6 +74,7 @@ boot, and keeps trying until it has joined or the pool rejects the token.`,
 				Timeout:      o.timeout,
 				ChosenSocket: isSet(cmd.Flags().Lookup("containerd")) && o.containerd != hostinstall.Socket,
 				ChosenProxy:  chosenProxy,
+				ScratchDir:   scratchDir,
 				LookupEnv:    p.lookupEnv,
 				Unattended:   unattended,
 				Service: func(socket string) (hostservice.Service, error) {
@@ -92,6 +97,8 @@ boot, and keeps trying until it has joined or the pool rejects the token.`,
 		"sets one up"
 	cmd.Flags().BoolVar(&o.service.leaveOnShutdown, "leave-on-shutdown", false, "leave the pool when the machine powers off, and join "+
 		"again at the next boot; a reboot keeps the Node. This stores the join token in /etc/tombolo")
+	cmd.Flags().StringVar(&scratchDir, scratchDirFlag, "", "mount point of a disk, such as a local NVMe disk, for emptyDir volumes and for "+
+		"the images of Tombolo's own containerd. You mount the disk, and it may be erased while the machine is off")
 	cmd.Flags().BoolVar(&joinAtBoot, joinscript.JoinAtBootFlag, false, "stop before the join, and join at the next boot, so that this "+
 		"machine's disk can be copied; this stores the join token in /etc/tombolo until then")
 	return cmd

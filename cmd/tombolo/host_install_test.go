@@ -33,11 +33,13 @@ type fakeEffects struct {
 	system, own  hostinstall.Runtime
 	disconnected bool
 	resetErr     error
+	scratchErr   error
 	env          map[string]string
 }
 
 func (f *fakeEffects) Facts() hostinstall.Facts          { return f.facts }
 func (f *fakeEffects) Filesystem(string) host.Filesystem { return f.disk }
+func (f *fakeEffects) CheckScratch(string) error         { return f.scratchErr }
 func (f *fakeEffects) Now() time.Time                    { return time.Now().Add(f.skipped) }
 func (f *fakeEffects) Since(t time.Time) time.Duration   { return f.Now().Sub(t) }
 

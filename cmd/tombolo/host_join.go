@@ -296,6 +296,9 @@ func (o *hostJoinOptions) serviceEnvironment(p *process, proxy string) (map[stri
 	set("proxy", proxy, "")
 	set("containerd", o.containerd, defaultContainerdSocket)
 	set("pod-logs-dir", o.podLogsDir, defaultPodLogsDir)
+	if record, _ := hostinstall.ReadRecord(p.system); record != nil { // complete has reported the error
+		set(scratchDirFlag, record.ScratchDir, "")
+	}
 	maps.Copy(environment, o.optIns)
 	if o.config != "" {
 		config, err := filepath.Abs(o.config)

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/internal/host/gpu"
 )
 
 // ErrStopping is the cancellation cause of a context when the process shuts down. In-flight runtime calls continue where possible.
@@ -51,6 +53,7 @@ type Facts struct {
 	// SwapControl reports whether swap can be limited per cgroup.
 	SwapControl bool
 
+	GPU gpu.State
 	// AppArmor reports whether the kernel enforces AppArmor profiles.
 	AppArmor bool
 	// CgroupVersion is 1 or 2 (a hybrid hierarchy counts as 1). CgroupDriver is "cgroupfs" or "systemd".
@@ -75,7 +78,7 @@ type Facts struct {
 
 // Values of Filesystem.Purpose, named as in the kubelet.
 const (
-	NodeFS  = "nodefs"  // holds RootDir
+	NodeFS  = "nodefs"  // holds the pod directories
 	ImageFS = "imagefs" // holds the runtime's images
 )
 

@@ -13,6 +13,7 @@ import (
 // Runtime is the part of cri.Client that the implementation of a Host uses. Its methods have the contracts of that type's.
 type Runtime interface {
 	RuntimeConfig(ctx context.Context) (*runtimeapi.RuntimeConfigResponse, error)
+	IgnoresCDI(ctx context.Context) (why string, _ error)
 	SelectSandboxes(ctx context.Context, labels map[string]string) ([]*runtimeapi.PodSandbox, error)
 	SelectContainers(ctx context.Context, labels map[string]string) ([]*runtimeapi.Container, error)
 	SelectStats(ctx context.Context, labels map[string]string) ([]*runtimeapi.ContainerStats, error)

@@ -4,6 +4,7 @@
 package hostd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -24,6 +25,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host/policy"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
+	"github.com/tombolo-dev/tombolo/internal/hostd/scratch"
 	hostsettings "github.com/tombolo-dev/tombolo/internal/hostd/settings"
 	"github.com/tombolo-dev/tombolo/internal/hostd/watchdog"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
@@ -37,6 +39,8 @@ type Options struct {
 	Socket     string // path of containerd's socket
 	RootDir    string
 	PodLogsDir string
+	// ScratchDir, if set, is the mount point of the disk for the pod directories.
+	ScratchDir string
 	Settings   hostsettings.Settings
 	Version    string
 	// CredentialPolicy, if set, is the host policy, which must not let pods modify the image credential providers.
@@ -83,6 +87,14 @@ func (o *Options) ImageCredentials() imagecredshost.Options {
 	}
 }
 
+// ScratchDisk returns the disk for the pod directories. A read-only stack has none.
+func (o *Options) ScratchDisk() *scratch.Disk {
+	if o.Inspect {
+		return &scratch.Disk{}
+	}
+	return &scratch.Disk{Dir: o.ScratchDir, Target: filepath.Join(o.RootDir, local.PodsDir), Logger: o.Logger}
+}
+
 // Stack is the assembled host side.
 type Stack struct {
 	// CRI is the connection for the node's CRI calls. Unless Options.Inspect is set, sandbox and container starts outlive this process.
@@ -117,10 +129,12 @@ func Open(ctx context.Context, o Options) (*Stack, error) {
 	if err != nil {
 		return nil, err
 	}
+	disk := o.ScratchDisk()
+	_ = disk.Bind() // before a component reads the pod directories; each call of containerd repeats it, and reports a failure
 	conn, err := remote.NewConn(remote.ConnOptions{
 		Name:  "containerd at " + o.Socket,
 		Dial:  containerd.Dial,
-		Down:  containerd.PeerError,
+		Down:  func() error { return cmp.Or(disk.Bind(), containerd.PeerError()) },
 		Local: true,
 	})
 	if err != nil {

@@ -103,7 +103,8 @@ func Run() map[Key]string {
 		{security, "kubectl tombolo rotate-ca --finish"}:                       recovery,
 		{security, "kubectl tombolo rotate-ca --finish --force"}:               recovery,
 
-		{gpuGuide, "kubectl create -f - <<END"}: "TestGPUJobStartsAPoolFromZero",
+		{gpuGuide, `helm install nvdp nvidia-device-plugin --repo https://nvidia.github.io/k8s-device-plugin --version 0.20.2 \`}: "TestGPUGuide",
+		{gpuGuide, "kubectl create -f - <<END"}: "TestGPUGuide",
 
 		{tutorial, `make publish REGISTRY=registry.example.com/team VERSION=` + version.Number()}: tutorialVM,
 		{tutorial, helmLine("install")}:                      tutorialVM,
@@ -220,8 +221,10 @@ func NotRun() map[Key]string {
 
 		{"docs/images.md", `kubectl -n tombolo create secret generic ecr-credentials --from-literal AWS_REGION=eu-west-1 \`}: "it needs AWS; TestECRLoginWritesAPullSecret runs the Job's script",
 
-		{gpuGuide, "nvidia-ctk runtime configure --runtime=containerd --config-source=command"}: "it needs NVIDIA's driver and toolkit",
-		{gpuGuide, "kubectl label node edge-1 nvidia.com/gpu.present=true"}:                     "it needs a GPU and NVIDIA's chart repository",
+		{gpuGuide, "nvidia-ctk runtime configure --runtime=containerd --config-source=command"}: "it needs systemd",
+		{gpuGuide, "kubectl apply -f - <<END"}:                                                  "the testbed's containerd has no handler nvidia",
+
+		{"docs/machines.md", "kubectl tombolo add admin@192.0.2.10 -- --scratch-dir /mnt/nvme"}: "it needs systemd: TestTrainingMachine passes the flag to a join line",
 
 		{uninstall, "tombolo host uninstall --force --timeout 0s"}: "it needs systemd: make e2e-vm",
 

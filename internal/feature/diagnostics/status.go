@@ -5,6 +5,8 @@ package diagnostics
 
 import (
 	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/host/gpu"
 )
 
 // The routes respond with a Status, with the report of tombolo check, and with the ends of the host's log and containerd's journal as text.
@@ -65,7 +67,8 @@ type Status struct {
 	// Testing is true until the node knows whether pods can start on its host, and its Node shows the result.
 	Testing bool `json:"testing,omitempty"`
 	// Network is nil until the node has inspected its host.
-	Network *Network `json:"network,omitempty"`
+	Network *Network  `json:"network,omitempty"`
+	GPU     gpu.State `json:"gpu,omitempty"`
 	// NFSClientID stands for the host's NFSv4 client identity, while the host mounts such a share.
 	NFSClientID string `json:"nfsClientID,omitempty"`
 	// ProtectionDenial is why the node pod lacks the annotations that a pod on its host needs, with the remedy.

@@ -445,7 +445,9 @@ type FactsResponse struct {
 	// Whether the loopback interface has IPv6.
 	Ipv6Loopback *bool `protobuf:"varint,33,opt,name=ipv6_loopback,json=ipv6Loopback,proto3,oneof" json:"ipv6_loopback,omitempty"`
 	// Serial number from the firmware, if available.
-	SerialNumber  string `protobuf:"bytes,34,opt,name=serial_number,json=serialNumber,proto3" json:"serial_number,omitempty"`
+	SerialNumber string `protobuf:"bytes,34,opt,name=serial_number,json=serialNumber,proto3" json:"serial_number,omitempty"`
+	// What the machine has for NVIDIA's GPUs: NoDriver, NoToolkit, NoCDI or Ready. It is empty without such a GPU.
+	Gpu           string `protobuf:"bytes,35,opt,name=gpu,proto3" json:"gpu,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -714,6 +716,13 @@ func (x *FactsResponse) GetIpv6Loopback() bool {
 func (x *FactsResponse) GetSerialNumber() string {
 	if x != nil {
 		return x.SerialNumber
+	}
+	return ""
+}
+
+func (x *FactsResponse) GetGpu() string {
+	if x != nil {
+		return x.Gpu
 	}
 	return ""
 }
@@ -4726,7 +4735,7 @@ const file_host_proto_rawDesc = "" +
 	"\x0fnewest_protocol\x18\x04 \x01(\rR\x0enewestProtocol\x12-\n" +
 	"\x12congestion_control\x18\x05 \x01(\tR\x11congestionControl\x12\x18\n" +
 	"\arelease\x18\x06 \x01(\tR\arelease\"\x0e\n" +
-	"\fFactsRequest\"\xe8\t\n" +
+	"\fFactsRequest\"\xfa\t\n" +
 	"\rFactsResponse\x12\x1d\n" +
 	"\n" +
 	"machine_id\x18\x01 \x01(\tR\tmachineId\x12\x1f\n" +
@@ -4768,7 +4777,8 @@ const file_host_proto_rawDesc = "" +
 	"\acpu_ids\x18\x1f \x01(\x05R\x06cpuIds\x125\n" +
 	"\toom_kills\x18  \x03(\v2\x18.tombolo.host.v1.OOMKillR\boomKills\x12(\n" +
 	"\ripv6_loopback\x18! \x01(\bH\x00R\fipv6Loopback\x88\x01\x01\x12#\n" +
-	"\rserial_number\x18\" \x01(\tR\fserialNumberB\x10\n" +
+	"\rserial_number\x18\" \x01(\tR\fserialNumber\x12\x10\n" +
+	"\x03gpu\x18# \x01(\tR\x03gpuB\x10\n" +
 	"\x0e_ipv6_loopback\"Q\n" +
 	"\aOOMKill\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x10\n" +

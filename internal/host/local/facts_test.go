@@ -22,6 +22,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/host/gpu"
 	"github.com/tombolo-dev/tombolo/internal/host/local/internal/machine"
 )
 
@@ -112,7 +113,7 @@ func TestFacts(t *testing.T) {
 		SwapBytes:       1 << 20,
 		PIDMax:          100000,
 		PIDsRunning:     812,
-		Filesystems:     []host.Filesystem{{Purpose: "nodefs", Path: h.dirs.RootDir}, {Purpose: "imagefs", Path: rt.imagePath}},
+		Filesystems:     []host.Filesystem{{Purpose: "nodefs", Path: h.dirs.Abs(PodsDir)}, {Purpose: "imagefs", Path: rt.imagePath}},
 		HugePages:       []host.HugePages{{PageBytes: 2 << 20, Count: 16}, {PageBytes: 1 << 30}},
 		SwapControl:     true,
 		Clock:           now,
@@ -153,6 +154,28 @@ func TestFactsWithoutRuntimeOrFiles(t *testing.T) {
 	if got.CgroupDriver != "" || got.CgroupVersion != 1 || got.MachineID != "" || got.Addresses != nil {
 		t.Errorf("unexpected facts: %+v", got)
 	}
+}
+
+func TestGPUStateOutlastsAnOutageOfTheRuntime(t *testing.T) {
+	system := t.TempDir()
+	put(t, filepath.Join(system, "sys/bus/pci/devices/0000:00:1e.0/vendor"), "0x10de\n")
+	put(t, filepath.Join(system, "sys/bus/pci/devices/0000:00:1e.0/class"), "0x030200\n")
+	h, rt := newTestHost(t, func(o *Options) { o.SystemRoot = system })
+	expect := func(want gpu.State) {
+		t.Helper()
+		if got, err := h.Facts(t.Context()); err != nil || got.GPU != want {
+			t.Fatalf("the facts are %+v (%v), want the GPU state %q", got, err, want)
+		}
+	}
+	expect(gpu.NoDriver)
+	put(t, filepath.Join(system, "sys/module/nvidia/version"), "")
+	expect(gpu.NoToolkit)
+	put(t, filepath.Join(system, "usr/bin/nvidia-container-runtime"), "")
+	expect(gpu.Ready)
+	rt.ignoresCDI = "containerd 1.6.20 has no CDI"
+	expect(gpu.NoCDI)
+	rt.ignoresCDI, rt.err = "", errdefs.ErrUnavailable
+	expect(gpu.NoCDI)
 }
 
 // silentRuntime never responds.

@@ -38,13 +38,14 @@ var testPod = host.Pod{UID: testUID, Namespace: "default", Name: "web"}
 
 // fakeRuntime returns canned responses. Its containers are running unless the test overrides that.
 type fakeRuntime struct {
-	mu        sync.Mutex
-	state     runtimeapi.ContainerState
-	err       error // returned by every call except ExecSync
-	driver    runtimeapi.CgroupDriver
-	imagePath string
-	execs     int
-	exec      func(ctx context.Context) (*runtimeapi.ExecSyncResponse, error)
+	mu         sync.Mutex
+	state      runtimeapi.ContainerState
+	err        error // returned by every call except ExecSync
+	driver     runtimeapi.CgroupDriver
+	ignoresCDI string
+	imagePath  string
+	execs      int
+	exec       func(ctx context.Context) (*runtimeapi.ExecSyncResponse, error)
 
 	sandboxes  []*runtimeapi.PodSandbox
 	containers []*runtimeapi.Container
@@ -91,6 +92,12 @@ func (r *fakeRuntime) RuntimeConfig(context.Context) (*runtimeapi.RuntimeConfigR
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return &runtimeapi.RuntimeConfigResponse{Linux: &runtimeapi.LinuxRuntimeConfiguration{CgroupDriver: r.driver}}, r.err
+}
+
+func (r *fakeRuntime) IgnoresCDI(context.Context) (string, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.ignoresCDI, r.err
 }
 
 func (r *fakeRuntime) ImageFsInfo(context.Context) (*runtimeapi.ImageFsInfoResponse, error) {

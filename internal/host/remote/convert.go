@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/host/gpu"
 	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
 )
 
@@ -48,6 +49,7 @@ func factsToWire(f *host.Facts) *hostpb.FactsResponse {
 		PodLogsDir:           f.PodLogsDir,
 		Version:              f.Version,
 		AppArmor:             f.AppArmor,
+		Gpu:                  string(f.GPU),
 		SwapControl:          f.SwapControl,
 		Controllers:          f.Controllers,
 	}
@@ -100,6 +102,7 @@ func factsFromWire(f *hostpb.FactsResponse) *host.Facts {
 		RootDir:         f.GetRootDir(),
 		PodLogsDir:      f.GetPodLogsDir(),
 		AppArmor:        f.GetAppArmor(),
+		GPU:             gpu.Parse(f.GetGpu()),
 		SwapControl:     f.GetSwapControl(),
 		Controllers:     f.GetControllers(),
 		Version:         f.GetVersion(),

@@ -24,6 +24,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/host/gpu"
 	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/test/poll"
@@ -81,6 +82,7 @@ func filled[T any](t *testing.T) T {
 
 func TestAllFactsFieldsRoundTrip(t *testing.T) {
 	want := filled[host.Facts](t)
+	want.GPU = gpu.NoCDI // the node drops an unknown state
 	l := connect(t, &fakeHost{facts: &want}, nil)
 	got, err := l.client.Facts(t.Context())
 	if diff := cmp.Diff(&want, got); diff != "" || err != nil {

@@ -36,6 +36,9 @@ func (n *formerNode) serve(ctx context.Context, revoked func()) error {
 
 // remove implements poolhost.Membership.RemoveNode. The pods first get their preStop hooks and their grace periods.
 func (n *formerNode) remove(ctx context.Context) error {
+	if err := n.options.Stack.ScratchDisk().Bind(); err != nil { // the pod directories show which pods are this host's
+		return err
+	}
 	if pool, _ := n.member.Claim(); pool != "" && !n.terminated {
 		if err := n.terminatePods(ctx); err != nil {
 			return err

@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	imagemirrorhost "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/host/cni"
+	"github.com/tombolo-dev/tombolo/internal/host/gpu"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 )
 
@@ -99,7 +100,7 @@ func (i *Installer) checkContainerdVersion(ctx context.Context) error {
 // writeConfig creates the instance's configuration, and reports whether it has amended an existing one. It does that only on a machine
 // with NVIDIA's toolkit, and never to a file with the owner's changes.
 func (i *Installer) writeConfig() (amended bool, _ error) {
-	nvidia := i.find(nvidiaRuntime)
+	nvidia := i.find(gpu.Runtime)
 	current, err := os.ReadFile(i.path(configPath))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -133,7 +134,8 @@ func (i *Installer) startInstance(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	unit := i.adaptUnit(strings.Replace(systemd.ContainerdUnit, unitBinary, i.find("containerd"), 1))
+	unit := strings.Replace(systemd.ContainerdUnit, unitBinary, i.find("containerd"), 1)
+	unit = i.withScratchDir(i.adaptUnit(unit))
 	if err := os.MkdirAll(i.path(importsDir), 0o755); err != nil {
 		return err
 	}
@@ -186,26 +188,27 @@ func (i *Installer) removeInstance(ctx context.Context) error {
 	return err
 }
 
-// removeData stops the instance and removes what it stored. dataDir may be the owner's mount point or symlink, with other files in it.
+// removeData stops the instance and removes what it stored. Its root may be the owner's mount point or symlink, with other files in it.
 func (i *Installer) removeData(ctx context.Context) error {
-	if err := errors.Join(requireNoMounts(i.path(stateDir)), requireNoMounts(i.path(dataDir))); err != nil {
+	root := i.imageDir()
+	if err := errors.Join(requireNoMounts(i.path(stateDir)), requireNoMounts(i.path(root))); err != nil {
 		return err
 	}
 	if err := i.System.Disable(ctx, hostservice.ContainerdUnit); err != nil {
 		return err
 	}
 	state, stateErr := entries(i.path(stateDir), "")
-	data, err := entries(i.path(dataDir), pluginPrefix)
-	for _, path := range slices.Concat(state, data, []string{i.path(dataDir + "/tmpmounts")}) {
+	data, err := entries(i.path(root), pluginPrefix)
+	for _, path := range slices.Concat(state, data, []string{i.path(root + "/tmpmounts")}) {
 		err = errors.Join(err, os.RemoveAll(path))
 	}
 	if err := errors.Join(stateErr, err); err != nil {
 		return err
 	}
-	i.System.RemoveEmpty(stateDir, dataDir+"/opt/bin", dataDir+"/opt/lib", dataDir+"/opt", dataDir) // containerd puts no file in opt
-	left, err := entries(i.path(dataDir), "")
+	i.System.RemoveEmpty(stateDir, dataDir+"/opt/bin", dataDir+"/opt/lib", dataDir+"/opt", dataDir, root) // containerd puts no file in opt
+	left, err := entries(i.path(root), "")
 	for _, path := range left {
-		i.progress("Left %s, which containerd did not create.", filepath.Join(dataDir, filepath.Base(path)))
+		i.progress("Left %s, which containerd did not create.", filepath.Join(root, filepath.Base(path)))
 	}
 	return err
 }
@@ -215,9 +218,10 @@ func (i *Installer) checkDataDir() error {
 	if i.record != nil || i.System.HasUnit(hostservice.ContainerdUnit) {
 		return nil
 	}
-	data, err := entries(i.path(dataDir), pluginPrefix)
+	root := i.imageDir()
+	data, err := entries(i.path(root), pluginPrefix)
 	if len(data) > 0 {
-		return fmt.Errorf("%s holds the data of another containerd (%s): move that data, or link the path to another directory", dataDir, filepath.Base(data[0]))
+		return fmt.Errorf("%s holds the data of another containerd (%s): move that data, or link the path to another directory", root, filepath.Base(data[0]))
 	}
 	return err
 }

@@ -3,9 +3,13 @@
 
 package install
 
-import "github.com/tombolo-dev/tombolo/internal/host"
+import (
+	"cmp"
 
-// checkDisks checks the filesystems of the root directory and of imageDir, which may be unknown.
+	"github.com/tombolo-dev/tombolo/internal/host"
+)
+
+// checkDisks checks the filesystems of the pod directories and of imageDir, which may be unknown.
 func (i *Installer) checkDisks(imageDir string) error {
 	settings, err := i.System.OwnerEnvironment()
 	if err != nil {
@@ -21,7 +25,7 @@ func (i *Installer) checkDisks(imageDir string) error {
 		}
 		return checkDisk(fs, threshold)
 	}
-	if err := check(i.Machine.RootDir, host.EvictNodeFS); err != nil || imageDir == "" {
+	if err := check(cmp.Or(i.scratchDir, i.Machine.RootDir), host.EvictNodeFS); err != nil || imageDir == "" {
 		return err
 	}
 	return check(imageDir, host.EvictImageFS)

@@ -28,6 +28,17 @@
 //
 // If the installation adds the containerd package, it leaves the package's containerd.service disabled.
 //
+// # The kernel
+//
+// The installer sets what a kubelet and kube-proxy would set, where a pod or its connections notice it (docs/machines.md has the list).
+// It leaves their other settings alone:
+//
+//   - The panic settings and route_localnet are the owner's decision.
+//   - kernel.keys.root_maxkeys and root_maxbytes already have the kubelet's values.
+//   - The kernel's timeout for an established TCP connection exceeds kube-proxy's.
+//   - kube-proxy drops the packets that conntrack finds invalid, so that they reset no connection to a Service. The router makes conntrack
+//     accept them instead, which is kube-proxy's alternative.
+//
 // # Failed installations
 //
 // If a first installation fails before it waits for the connection, it frees the slot and undoes all but the packages. If the token has no

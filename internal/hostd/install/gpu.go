@@ -6,13 +6,15 @@ package install
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/tombolo-dev/tombolo/internal/host/gpu"
 )
 
 const (
-	nvidiaDriver  = "/sys/module/nvidia"
-	nvidiaRuntime = "nvidia-container-runtime"
+	nvidiaDriver = "/sys/module/nvidia"
 	// cdiRefresh writes the toolkit's CDI spec at boot. The releases that order it before containerd.service have cdiRefreshOrder. Waiting for
 	// that of 1.19.0, which follows multi-user.target, would be an ordering cycle.
 	cdiRefresh      = "nvidia-cdi-refresh.service"
@@ -61,22 +63,21 @@ func (i *Installer) pinsMemory() bool {
 	return len(rdma) > 0 || i.System.Exists(nvidiaDriver) || i.System.Exists("/sys/class/kfd/kfd")
 }
 
-// reportGPU says what the machine has and lacks for NVIDIA's GPUs, if it has anything.
+// reportGPU says what the machine has and lacks for NVIDIA's GPUs, if it has one.
 func (i *Installer) reportGPU(ctx context.Context) {
-	const found = "Found NVIDIA's driver and Container Toolkit."
-	switch hasDriver, hasToolkit := i.System.Exists(nvidiaDriver), i.find(nvidiaRuntime) != ""; {
-	case !hasDriver && !hasToolkit:
-	case !hasDriver:
-		i.progress("Found NVIDIA's Container Toolkit, but no loaded driver. Pods get no GPU until nvidia-smi works on this machine.")
-	case !hasToolkit:
-		i.progress("Found NVIDIA's driver, but not its Container Toolkit. To give GPUs to pods, install that, and repeat this command.")
-	default:
-		i.progress(found)
-		if why := i.Effects.Runtime(ctx, i.Machine).IgnoresCDI; why != "" {
-			i.progress("Pods get a GPU only through a RuntimeClass, because %s.", why)
-		}
+	system := os.DirFS(i.System.Root)
+	state := gpu.Detect(system, gpu.HasCard(system))
+	if problem, remedy := state.Problem(); problem != "" {
+		i.progress("Pods get no GPU, because %s: %s.", problem, remedy)
+	}
+	if state != gpu.Ready {
+		return
+	}
+	i.progress("Found NVIDIA's driver and Container Toolkit. docs/gpus.md has the command that offers the GPUs to pods.")
+	if why := i.Effects.Runtime(ctx, i.Machine).IgnoresCDI; why != "" {
+		i.progress("Pods get a GPU only through a RuntimeClass, because %s.", why)
 		if i.Machine.Socket != Socket {
-			i.progress("This machine's containerd may need the handler nvidia: see docs/gpus.md.")
+			i.progress("For that, this machine's containerd needs the handler nvidia.")
 		}
 	}
 }

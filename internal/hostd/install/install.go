@@ -44,6 +44,8 @@ type Installer struct {
 	Warn func(error)
 
 	record *Record
+	// scratchDir is that of the record, or of the first installation.
+	scratchDir string
 	// proxyEnv holds the defaults of the package manager's proxy variables.
 	proxyEnv []string
 }
@@ -56,6 +58,8 @@ type Options struct {
 	Service func(socket string) (hostservice.Service, error)
 	// ChosenSocket is set if Machine.Socket is not merely the default.
 	ChosenSocket bool
+	// ScratchDir is the mount point of the disk for the pod directories and the instance's images. It is optional.
+	ScratchDir string
 	// ChosenProxy is set if this run names the proxy, and has not merely kept it.
 	ChosenProxy bool
 	// LookupEnv reads the proxy variables of the user's environment.
@@ -87,8 +91,17 @@ func (i *Installer) install(ctx context.Context, o Options) error {
 		return err
 	}
 	defer unlock()
+	if err := i.renewIdentity(ctx); err != nil {
+		i.Warn(fmt.Errorf("replacing the SSH host keys of the disk image: %w", err))
+	}
 	first := !i.System.HasUnit(hostservice.HostUnit) && !i.rootUsed()
 	i.progress("Checking this machine.")
+	if err := i.chooseScratchDir(o.ScratchDir); err != nil {
+		return err
+	}
+	if err := i.checkScratchDisk(); err != nil {
+		return err
+	}
 	if err := i.preflight(ctx, facts, o.ChosenSocket, first); err != nil {
 		return err
 	}
@@ -153,6 +166,7 @@ func (i *Installer) begin(facts Facts) (unlock func(), err error) {
 		return nil, errors.New("another tombolo host install or uninstall is running: wait until it exits")
 	}
 	if i.record, err = ReadRecord(i.System); i.record != nil {
+		i.scratchDir = i.record.ScratchDir
 		err = i.record.checkLocation(i.Machine)
 	} else if err == nil {
 		err = i.checkJoinedLocation()
@@ -185,7 +199,7 @@ func (i *Installer) preflight(ctx context.Context, facts Facts, chosenSocket, fi
 	var runtimeWarning error
 	if own {
 		i.Machine.Socket = Socket
-		runtime.ImageDir = dataDir
+		runtime.ImageDir = i.imageDir()
 		runtimeWarning, err = i.checkSELinux(facts), i.checkInstance(ctx)
 	} else {
 		runtimeWarning, err = runtime.cni.check()
@@ -255,6 +269,12 @@ func (i *Installer) join(ctx context.Context, o Options) error {
 // setUp starts containerd, joins unless the host has just done so, and installs the service.
 func (i *Installer) setUp(ctx context.Context, o Options, joined bool) error {
 	if err := i.saveRecord(); err != nil {
+		return err
+	}
+	if err := i.tuneKernel(); err != nil {
+		return err
+	}
+	if err := i.identifyNFSClient(); err != nil {
 		return err
 	}
 	if i.Machine.Socket == Socket {

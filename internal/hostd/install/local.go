@@ -19,6 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
 	hostreset "github.com/tombolo-dev/tombolo/internal/hostd/reset"
+	"github.com/tombolo-dev/tombolo/internal/hostd/scratch"
 	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
 )
 
@@ -31,6 +32,8 @@ type Effects interface {
 	Setenv(name, value string) error
 	// Filesystem returns the filesystem on which dir is or would be. Its sizes are zero if they are unknown.
 	Filesystem(dir string) host.Filesystem
+	// CheckScratch is scratch.Check.
+	CheckScratch(dir string) error
 	Runtime(context.Context, daemon.Machine) Runtime
 	// Connected reports whether the host process is connected to its node.
 	Connected(context.Context, daemon.Machine) bool
@@ -100,6 +103,9 @@ func (Local) Filesystem(dir string) host.Filesystem {
 		InodesAvailable: stat.Ffree,
 	}
 }
+
+// CheckScratch implements Effects.
+func (Local) CheckScratch(dir string) error { return scratch.Check(dir) }
 
 // Runtime implements Effects.
 func (Local) Runtime(ctx context.Context, m daemon.Machine) Runtime {

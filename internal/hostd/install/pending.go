@@ -54,6 +54,9 @@ func (i *Installer) prepare(ctx context.Context, o Options, script string) error
 			"run tombolo host uninstall first, or tombolo host reset if it has no service")
 	}
 	i.progress("Checking this machine.")
+	if err := i.chooseScratchDir(o.ScratchDir); err != nil { // only the copies need the disk
+		return err
+	}
 	if err := i.preflight(ctx, facts, o.ChosenSocket, true); err != nil {
 		return err
 	}
@@ -65,6 +68,9 @@ func (i *Installer) prepare(ctx context.Context, o Options, script string) error
 		i.record = i.newRecord()
 	}
 	if err := i.providePackages(ctx, o.Joiner.Proxy, untouched); err != nil {
+		return err
+	}
+	if err := i.prepareIdentity(); err != nil {
 		return err
 	}
 	if err := i.saveRecord(); err != nil {

@@ -27,6 +27,7 @@ type Record struct {
 	Socket     string `json:"containerd"`
 	RootDir    string `json:"root"`
 	PodLogsDir string `json:"podLogsDir"`
+	ScratchDir string `json:"scratchDir,omitempty"`
 	// InstallingPackage is set while the containerd package is being installed.
 	InstallingPackage bool `json:"installingPackage,omitempty"`
 	// ConfigSHA256 identifies the containerd configuration as it was written. A file that differs has the owner's changes.
@@ -34,7 +35,10 @@ type Record struct {
 	// Binary is the installed binary. It is empty if the owner had put one there.
 	Binary string `json:"binary,omitempty"`
 	// ForwardingWasOff is set if IPv4 forwarding was disabled before.
-	ForwardingWasOff bool `json:"forwardingWasOff,omitempty"`
+	ForwardingWasOff bool     `json:"forwardingWasOff,omitempty"`
+	Sysctls          []Sysctl `json:"sysctls,omitempty"`
+	// Image is set from Prepare until the installation on a copy of the disk.
+	Image *Image `json:"image,omitempty"`
 	// NewDirs did not exist before. Uninstall removes those that are empty, in this order.
 	NewDirs []string `json:"newDirs,omitempty"`
 }
@@ -66,6 +70,7 @@ func (i *Installer) newRecord() *Record {
 		Socket:           m.Socket,
 		RootDir:          m.RootDir,
 		PodLogsDir:       m.PodLogsDir,
+		ScratchDir:       i.scratchDir,
 		ForwardingWasOff: i.forwardingIsOff(),
 	}
 	if binary := i.System.BinaryPath(); i.System.Installed() || !i.System.Exists(binary) {
@@ -86,10 +91,14 @@ func (i *Installer) newRecord() *Record {
 func (r *Record) checkLocation(m daemon.Machine) error {
 	for _, flag := range [][3]string{{"root", r.RootDir, m.RootDir}, {"containerd", r.Socket, m.Socket}, {"pod-logs-dir", r.PodLogsDir, m.PodLogsDir}} {
 		if filepath.Clean(flag[1]) != filepath.Clean(flag[2]) {
-			return fmt.Errorf("--%s %s: this machine was installed with %s: omit the flag; to change it, run tombolo host uninstall first", flag[0], flag[2], flag[1])
+			return errInstalledWith(flag[0], flag[2], flag[1])
 		}
 	}
 	return nil
+}
+
+func errInstalledWith(flag, given, installed string) error {
+	return fmt.Errorf("--%s %s: this machine was installed with %s: omit the flag; to change it, run tombolo host uninstall first", flag, given, installed)
 }
 
 // checkJoinedLocation is checkLocation for a host of "tombolo host join --install-service", which has no record.

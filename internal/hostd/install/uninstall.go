@@ -93,6 +93,9 @@ func (i *Installer) uninstall(ctx context.Context, leave poolhost.LeaveOptions) 
 		return err
 	}
 	i.restoreForwarding()
+	if err := i.restoreKernel(); err != nil {
+		return err
+	}
 	if i.record.InstallingPackage {
 		if err := i.finishPackage(ctx, false); err != nil {
 			return err
@@ -104,6 +107,7 @@ func (i *Installer) uninstall(ctx context.Context, leave poolhost.LeaveOptions) 
 			return err
 		}
 	}
+	i.removeScratchPods()
 	return i.removeFiles(ctx)
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	"github.com/tombolo-dev/tombolo/internal/host/local"
+	"github.com/tombolo-dev/tombolo/internal/hostd/scratch"
 	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
 	"github.com/tombolo-dev/tombolo/internal/rootdir"
 	"github.com/tombolo-dev/tombolo/internal/rootmount"
@@ -61,6 +62,11 @@ func isRoot(dir string) (bool, error) {
 func (r *reset) removeRoot() error {
 	if err := r.removeState(); err != nil {
 		return err
+	}
+	if pods := filepath.Join(r.RootDir, local.PodsDir); isEmpty(pods) {
+		if err := scratch.Unbind(pods); err != nil {
+			return err
+		}
 	}
 	names, err := entries(r.RootDir)
 	if err != nil {

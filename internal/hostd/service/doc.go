@@ -14,8 +14,8 @@
 //     units name that path.
 //   - /etc/systemd/system/tombolo-host.service is the unit. Its drop-in joined.conf also has the dependency on the root directory.
 //   - /etc/tombolo/joined.env has the address, the root directory, the proxy, and --containerd, --pod-logs-dir, --config, --allow-upgrades,
-//     --block-metadata and --site-cidr if they are set. "tombolo host install" adds its offline flags. A repeated command keeps the
-//     owner's earlier opt-ins and --config (docs/host-upgrades.md). TOMBOLO_ALLOW_UPGRADES_SET_BY is "owner" or "profile".
+//     --block-metadata and --site-cidr if they are set. "tombolo host install" adds its offline flags and --scratch-dir. A repeated
+//     command keeps the owner's earlier opt-ins and --config (docs/host-upgrades.md). TOMBOLO_ALLOW_UPGRADES_SET_BY is "owner" or "profile".
 //
 // --leave-on-shutdown adds these:
 //

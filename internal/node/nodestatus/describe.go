@@ -17,6 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/host/gpu"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
@@ -94,6 +95,7 @@ var resources = []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory, v1.Resource
 func (c *Config) describe(s *machine.State) *v1.Node {
 	node := c.skeleton(labelValue(s.Facts.OS), labelValue(s.Facts.Architecture))
 	identify(node, s.Facts.Hostname, s.Facts.SerialNumber)
+	labelGPU(node, s.Facts.GPU.LabelValue())
 	node.Status.Capacity = c.capacity(s.Facts)
 	node.Status.Allocatable = pressure.Allocatable(cmp.Or(c.Eviction, evict.DefaultPolicy()), node.Status.Capacity)
 	node.Status.NodeInfo = c.nodeInfo(s)
@@ -107,6 +109,7 @@ func (c *Config) describe(s *machine.State) *v1.Node {
 func (c *Config) inherit(existing *v1.Node) *v1.Node {
 	node := c.skeleton(existing.Labels[v1.LabelOSStable], existing.Labels[v1.LabelArchStable])
 	identify(node, existing.Annotations[nodelabel.HostnameAnnotation], existing.Annotations[nodelabel.SerialNumberAnnotation])
+	labelGPU(node, existing.Labels[gpu.Label])
 	old := existing.DeepCopy().Status
 	node.Status.Capacity = ownedResources(old.Capacity)
 	node.Status.Allocatable = ownedResources(old.Allocatable)
@@ -127,6 +130,13 @@ func identify(node *v1.Node, hostname, serialNumber string) {
 	}
 	if serialNumber != "" {
 		node.Annotations[nodelabel.SerialNumberAnnotation] = safetext.Short(serialNumber)
+	}
+}
+
+// labelGPU sets the label by which NVIDIA's device plugin selects hosts, unless value is empty or the node is configured with that label.
+func labelGPU(node *v1.Node, value string) {
+	if _, configured := node.Labels[gpu.Label]; !configured && value != "" {
+		node.Labels[gpu.Label] = value
 	}
 }
 

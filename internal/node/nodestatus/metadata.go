@@ -14,6 +14,7 @@ import (
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	kubeletapis "k8s.io/kubelet/pkg/apis"
 
+	"github.com/tombolo-dev/tombolo/internal/host/gpu"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
@@ -22,7 +23,7 @@ const NoProviderID = "none"
 
 // enforcedLabels state facts about the host, so an edit of one is reverted. Edits of all other labels are kept.
 var enforcedLabels = []string{
-	v1.LabelHostname, v1.LabelOSStable, v1.LabelArchStable, kubeletapis.LabelOS, kubeletapis.LabelArch, nodelabel.PodsCannotStart,
+	v1.LabelHostname, v1.LabelOSStable, v1.LabelArchStable, kubeletapis.LabelOS, kubeletapis.LabelArch, nodelabel.PodsCannotStart, gpu.Label,
 }
 
 // providerID returns spec.providerID for a new Node. deleted is the ID of the Node that it replaces, if any. The ID is not empty

@@ -19,6 +19,7 @@ import (
 	clientgotesting "k8s.io/client-go/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
+	"github.com/tombolo-dev/tombolo/internal/host/gpu"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
@@ -182,6 +183,29 @@ func TestKubeletVersionFollowsAnOlderAPIServer(t *testing.T) {
 				c.after(reportPeriod + 2*updatePeriod)
 			}
 		}
+	})
+}
+
+func TestGPULabelFollowsTheMachine(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		with := func(state gpu.State) machine.State {
+			s := testState()
+			s.Facts.GPU = state
+			return s
+		}
+		c := run(t, with(gpu.Ready))
+		expect := func(when, value string) {
+			t.Helper()
+			c.after(time.Minute)
+			c.expectLabels(when, map[string]string{gpu.Label: value})
+		}
+		expect("at first", "nvidia")
+		c.machine.set(machine.State{Link: downState().Link})
+		expect("while the facts are unknown", "nvidia")
+		c.machine.set(with(gpu.NoCDI))
+		expect("without CDI", "nvidia-without-cdi")
+		c.machine.set(with(gpu.NoToolkit))
+		expect("without the toolkit", "")
 	})
 }
 

@@ -118,7 +118,7 @@ func RequestError(request string, err error) error {
 
 func (v *clusterView) findings() []diagnostics.Finding {
 	return slices.Concat(v.networkFindings(), v.ciliumEgressFindings(), v.cloudFindings(), v.cniFindings(),
-		v.metricsFindings(), v.daemonSetFindings(), v.podFindings())
+		v.metricsFindings(), v.daemonSetFindings(), v.gpuFindings(), v.podFindings())
 }
 
 func (v *clusterView) metricsFindings() []diagnostics.Finding {

@@ -17,7 +17,7 @@ import (
 
 const (
 	nfsProblem = "the hosts have the same hostname and NFSv4 client identity (%s), so they lose each other's locks on a common server"
-	nfsRemedy  = "give each its own hostname (hostnamectl set-hostname NAME), and reboot it"
+	nfsRemedy  = "repeat Tombolo's installation on each, or give each its own hostname (hostnamectl set-hostname NAME), and reboot it"
 )
 
 // sameNFSClient returns the other nodes whose hosts have the same NFSv4 client identity.

@@ -40,7 +40,7 @@ func InstallFlags() *pflag.FlagSet {
 	}
 	for _, name := range []string{
 		"config", "containerd", "name", "offline-key-file", "pod-logs-dir",
-		"provider-id", "proxy", "registry-config-dir", "root", "site-cidr",
+		"provider-id", "proxy", "registry-config-dir", "root", "scratch-dir", "site-cidr",
 	} {
 		flags.String(name, "", "")
 	}

@@ -25,6 +25,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/host/local/internal/poddir"
 	"github.com/tombolo-dev/tombolo/internal/host/lookup"
 )
 
@@ -34,7 +35,7 @@ const RuntimeTimeout = 3 * time.Second
 // MaxFileSize is the maximum number of bytes that ReadFile returns.
 const MaxFileSize = 1 << 20
 
-// Reader reads machine info. It caches nothing and is safe for concurrent use.
+// Reader reads machine info. It is safe for concurrent use.
 type Reader struct {
 	Runtime host.Runtime
 	// SystemRoot is the directory that contains /proc, /sys and /etc.
@@ -46,6 +47,8 @@ type Reader struct {
 	OnCgroupDriver func(driver string)
 	Clock          clock.PassiveClock
 	Logger         *slog.Logger
+
+	gpu gpuMemory
 }
 
 // Facts reads the current machine info. A field whose source is unavailable keeps its zero value.
@@ -74,6 +77,7 @@ func (r *Reader) Facts(ctx context.Context) (*host.Facts, error) {
 		HugePages:     r.hugePages(),
 		SwapControl:   r.swapControl(),
 		AppArmor:      r.appArmor(),
+		GPU:           r.gpuState(ctx),
 		CgroupVersion: r.cgroupVersion(),
 		CgroupDriver:  driver,
 		Controllers:   r.controllers(),
@@ -272,10 +276,11 @@ func (r *Reader) CgroupDriver(ctx context.Context) (string, error) {
 	return strings.ToLower(config.GetLinux().GetCgroupDriver().String()), nil
 }
 
-// filesystems returns the stats of nodefs (the root directory) and imagefs.
+// filesystems returns the stats of nodefs and imagefs. The pod directories may have a disk of their own.
 func (r *Reader) filesystems(ctx context.Context, images string) []host.Filesystem {
 	var out []host.Filesystem
-	for _, each := range []struct{ purpose, path string }{{host.NodeFS, r.RootDir}, {host.ImageFS, images}} {
+	pods := filepath.Join(r.RootDir, poddir.PodsDir)
+	for _, each := range []struct{ purpose, path string }{{host.NodeFS, pods}, {host.ImageFS, images}} {
 		if each.path == "" {
 			continue
 		}
