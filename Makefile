@@ -290,7 +290,7 @@ e2e-newest: build ## End-to-end tests except the long ones, on the newest Kubern
 
 .PHONY: e2e
 e2e: build ## All end-to-end suites, on the newest Kubernetes and containerd; needs root (SUITE=pod ARGS='-v -run Logs')
-	@$(PARTS) build gotestsum helm testbed network e2e e2e-long plugins
+	@$(PARTS) build gotestsum helm testbed network e2e e2e-long plugins nvidia
 	@$(PARTS) -prebuilt build e2e-conda
 	$(WITH_PARTS) TOMBOLO_E2E_PREBUILT="$$($(PARTS) -prebuilt bin)" $(E2E) $(ARGS)
 

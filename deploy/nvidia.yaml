@@ -4,10 +4,13 @@ deviceListStrategy: cdi-cri
 # Nothing passes the driver to the plugin's own container, so it finds the libraries in the host's root, and needs the device files.
 nvidiaDriverRoot: /
 securityContext: {privileged: true}
-# Tombolo sets this label. The plugin gets no pod on another Node, so it can tolerate every taint.
+# Tombolo sets this label.
 affinity:
   nodeAffinity:
     requiredDuringSchedulingIgnoredDuringExecution:
       nodeSelectorTerms:
         - matchExpressions: [{key: tombolo.dev/gpu, operator: In, values: [nvidia]}]
-tolerations: [{operator: Exists}]
+# Add your pools' own taints. A pod that tolerated all of them would start again while the autoscaler empties its machine.
+tolerations:
+  - {key: virtual-kubelet.io/provider, operator: Exists}
+  - {key: nvidia.com/gpu, operator: Exists}

@@ -66,9 +66,8 @@ var (
 
 	kubectlPlugin = &Artifact{file: "plugin/kubectl-tombolo", build: buildPackage("./cmd/kubectl-tombolo")}
 	// The testbed keeps the archives of these images in its own cache.
-	hostImages        = &Artifact{file: "host-images", build: assembleHostImages}
-	pluginImages      = &Artifact{file: "plugin-images", long: true, build: assemblePluginImages}
-	samplePluginImage = &Artifact{file: "sample-plugin-image", long: true, build: assembleSamplePluginImage}
+	hostImages   = &Artifact{file: "host-images", build: assembleHostImages}
+	pluginImages = &Artifact{file: "plugin-images", long: true, build: assemblePluginImages}
 )
 
 // Path returns the artifact's file. It stops the test unless the suite lists the artifact.
@@ -139,10 +138,6 @@ func assembleHostImages(ctx context.Context, _ string) error {
 func assemblePluginImages(ctx context.Context, _ string) error {
 	csi := []string{images.HostPathPlugin, images.CSIRegistrar}
 	return testbed.AssembleImages(ctx, images.StandardSet, csi, []string{images.GenericDevicePlugin})
-}
-
-func assembleSamplePluginImage(ctx context.Context, _ string) error {
-	return testbed.AssembleImages(ctx, images.StandardSet, []string{images.SampleDevicePlugin})
 }
 
 func assembleKubeadmImages(programs ...string) func(context.Context, string) error {

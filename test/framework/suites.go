@@ -41,7 +41,7 @@ func Suites() []Suite {
 		{Name: "cilium", Parallel: 1, Alone: true, Long: true, OwnTarget: true, Artifacts: helm(kubectlPlugin)},
 		{Name: "timing", Parallel: 8, Alone: true, Artifacts: basic(NetprobeBinary)},
 		{Name: "testbed", Alone: true, Dirs: []string{"test/testbed", "test/nodes", "test/fakecri", "test/vm"}},
-		{Name: "autoscale", Parallel: 8, Heavy: true, Artifacts: helm(kubectlPlugin, samplePluginImage, last)},
+		{Name: "autoscale", Parallel: 8, Heavy: true, Artifacts: helm(kubectlPlugin, last)},
 		{Name: "plugins", Parallel: 5, Long: true, Artifacts: basic(pluginImages)},
 		{Name: "pool", Parallel: 6, Artifacts: helm(kubectlPlugin)},
 		{Name: "install", Parallel: 6, Artifacts: helm(kubectlPlugin)},

@@ -16,7 +16,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/test/chart"
-	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -31,16 +30,7 @@ func ciliumSources(ctx context.Context, cluster *testbed.Cluster) (string, error
 	if _, err := os.Stat(filepath.Join(cluster.Bin(), "cilium-agent")); err != nil {
 		return "", fmt.Errorf("%w: run make e2e-cilium", err)
 	}
-	pins := repo.Path("tools", "parts", "cilium")
-	out, err := cluster.Command(ctx, "go", "-C", pins, "mod", "download", "-json", "github.com/cilium/cilium").Output()
-	if err != nil {
-		return "", fmt.Errorf("downloading Cilium's sources: %w\n%s", err, out)
-	}
-	var module struct{ Dir string }
-	if err := json.Unmarshal(out, &module); err != nil {
-		return "", fmt.Errorf("finding Cilium's sources: %w", err)
-	}
-	return module.Dir, nil
+	return cluster.PartSources(ctx, "cilium", "github.com/cilium/cilium")
 }
 
 // values returns the chart's values in the form of --set.

@@ -8,85 +8,95 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
-	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/yaml"
 
-	"github.com/tombolo-dev/tombolo/test/docs"
 	"github.com/tombolo-dev/tombolo/test/fleet"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testnet"
 	"github.com/tombolo-dev/tombolo/test/framework/testpool"
 	"github.com/tombolo-dev/tombolo/test/images"
+	"github.com/tombolo-dev/tombolo/test/nvidia"
 	"github.com/tombolo-dev/tombolo/test/poll"
 	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 const (
-	gpuPoolName = "gpu"
-	// sampleResource is served by the sample device plugin, which mounts each allocated device at a path that begins with sampleDevice.
-	sampleResource = "example.com/resource"
-	sampleDevice   = "/tmp/Dev-"
+	gpuPoolName, edgePoolName = "gpu", "edge"
+	edgeGPUNode               = edgePoolName + "-0"
+	// edgePoolValues continue the page's list of pools.
+	edgePoolValues = "  - {name: %s, size: 1, profile: edge, endpoint: %q, service: {type: ClusterIP}}\n"
 )
 
-// withoutNVIDIA replaces the parts of the page that need NVIDIA's hardware or software, and shortens its wait.
-var withoutNVIDIA = strings.NewReplacer(
-	"nvidia.com/gpu: ", sampleResource+": ",
-	"handler: nvidia", "handler: runc",
-	"image: ubuntu", "image: "+images.Busybox,
-	"[nvidia-smi]", "[sh, -c, 'ls -d "+sampleDevice+"*']",
-	"--timeout 15m", "--timeout "+framework.HelmTimeout,
-)
+// gpuSite is a release with an edge pool and the page's autoscaled pool, whose machines come from the testbed's cloud.
+type gpuSite struct {
+	*scaledPool
+	software     *nvidia.Software
+	edgeEndpoint *framework.Node
+}
 
-// TestGPUJobStartsAPoolFromZero follows docs/gpus.md with the sample device plugin.
-func TestGPUJobStartsAPoolFromZero(t *testing.T) {
+// TestGPUGuide follows docs/gpus.md with NVIDIA's chart, device plugin and toolkit.
+func TestGPUGuide(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	p := installGPUPool(t)
-	p.installSamplePlugin()
-	p.cloud.AwaitLists(2)
-	p.requireCreated(0)
+	s := startGPUSite(t)
 
-	cmd := p.Env.Cluster.Command(t.Context(), "bash", "-euc", gpuBlock(t, "kind: Job"))
-	cmd.Env = append(cmd.Env, "KUBECONFIG="+p.Env.Cluster.Kubeconfig())
-	out, err := cmd.CombinedOutput()
-	if err != nil || strings.Count(string(out), sampleDevice) != 1 {
-		t.Fatalf("the Job's commands returned %v, want a log with one device:\n%s", err, out)
+	t.Log("The status names each step that an edge machine lacks.")
+	machine := s.joinEdgeMachine()
+	s.awaitGPUStatus("but not its Container Toolkit")
+	framework.Must(t, s.software.InstallToolkit(t.Context(), machine))
+	s.awaitGPUStatus("NVIDIA's device plugin has no pod on this Node")
+	chart, err := s.software.Chart(t.Context())
+	framework.Must(t, err)
+	s.runBlock("helm install nvdp", "nvidia-device-plugin --repo https://nvidia.github.io/k8s-device-plugin", chart)
+	s.awaitGPUStatus(fmt.Sprintf("%d of the Node's %[1]d GPUs are allocatable", nvidia.GPUs))
+	if nodes := s.Kubectl("-n", "nvidia-device-plugin", "get", "pods", "-o", "jsonpath={..nodeName}"); nodes != edgeGPUNode {
+		t.Errorf("the plugin runs on %q, want only %s", nodes, edgeGPUNode)
 	}
-	t.Logf("%s", out)
 
+	t.Log("A pod gets only the GPUs of its limit.")
+	s.requireJobSeesOneGPU()
+	s.requireNoGPUWithoutALimit()
+	s.requireCreated(0)
+
+	t.Log("The same Job starts a machine, which is deleted afterwards.")
+	s.Kubectl("cordon", edgeGPUNode)
+	s.requireJobSeesOneGPU()
 	poll.Eventually(t, 2*framework.Timeout, "a pool without machines", func() error {
-		if names := p.cloud.Names(); len(names) > 0 {
+		if names := s.cloud.Names(); len(names) > 0 {
 			return fmt.Errorf("there are the machines %q", names)
 		}
 		return nil
 	})
-	p.requireCreated(1)
+	s.requireCreated(1)
 }
 
-// gpuBlock returns the page's code block that has a line.
 func gpuBlock(t *testing.T, line string) string {
 	t.Helper()
-	return withoutNVIDIA.Replace(string(framework.DocBlock(t, repo.Path("docs/gpus.md"), line)))
+	return string(framework.DocBlock(t, repo.Path("docs/gpus.md"), line))
 }
 
-// installGPUPool installs the page's values, with the testbed's cloud in place of EC2.
-func installGPUPool(t *testing.T) *scaledPool {
+func startGPUSite(t *testing.T) *gpuSite {
 	t.Helper()
 	f := testnet.StartCluster(t, testbed.Options{})
 	f.ImportImage(t, framework.TomboloImage)
-	endpoint := f.Env.NewEndpoint(t, gpuPoolName)
+	software, err := nvidia.Build(t.Context(), f.Env.Cluster)
+	framework.Must(t, err)
+	endpoint, edgeEndpoint := f.Env.NewEndpoint(t, gpuPoolName), f.Env.NewEndpoint(t, edgePoolName)
 	cloud := testpool.StartCloud(t, endpoint, 2)
 	cloud.SetProvisioning(func(ctx context.Context, machine *framework.Node) error {
-		return machine.Host.ImportPluginImages(ctx, images.SampleDevicePlugin)
+		if err := software.InstallDriver(ctx, machine.Host); err != nil {
+			return err
+		}
+		return software.InstallToolkit(ctx, machine.Host)
 	})
-	r := framework.NewHelmRelease(t, f.Node, gpuPoolName, gpuBlock(t, "pools:"))
+	r := framework.NewHelmRelease(t, f.Node, gpuPoolName, gpuBlock(t, "pools:")+fmt.Sprintf(edgePoolValues, edgePoolName, edgeEndpoint.ListenAddress()))
 	r.StartBalancer(endpoint)
+	r.StartBalancer(edgeEndpoint)
 	script := filepath.Join(t.TempDir(), "driver.sh")
 	framework.Must(t, os.WriteFile(script, []byte(fleet.CloudDriver), 0o600))
 	driver := fmt.Sprintf(`{"image": %q, "env": [{"name": "CLOUD", "value": %q}]}`, images.Busybox, cloud.URL)
@@ -97,41 +107,67 @@ func installGPUPool(t *testing.T) *scaledPool {
 		"--set", "pools[0].autoscale.idleTime=20s",
 		"--set-json", "pools[0].autoscale.driver="+driver,
 		"--set-file", "pools[0].autoscale.driver.script="+script)
-	return p
+	return &gpuSite{scaledPool: p, software: software, edgeEndpoint: edgeEndpoint}
 }
 
-// installSamplePlugin creates the page's RuntimeClass, and a DaemonSet with the placement that the page gives NVIDIA's plugin.
-func (p *scaledPool) installSamplePlugin() {
-	p.Helper()
-	inputs := docs.Block{Text: gpuBlock(p.T, "helm repo add")}.HereDocuments()
-	if len(inputs) != 2 {
-		p.Fatalf("the page has the inputs %q, want a RuntimeClass and the values of NVIDIA's chart", inputs)
-	}
-	_, err := p.TryKubectl(strings.NewReader(inputs[0]), "create", "-f", "-")
-	framework.Must(p.T, err)
+// joinEdgeMachine joins a machine that has the driver, but not the toolkit.
+func (s *gpuSite) joinEdgeMachine() *testbed.Host {
+	s.Helper()
+	line, err := s.Plugin("token", "create", "--namespace", s.release.Namespace, "--pool", edgePoolName)
+	framework.Must(s.T, err)
+	machine := s.Env.NewJoiningHost(framework.UniqueName(s.T), s.edgeEndpoint.ListenPort)
+	machine.Host, err = s.Env.Cluster.AddHost(s.Context(), machine.NodeName, testbed.HostOptions{BehindNAT: true, Bare: true})
+	framework.Must(s.T, err)
+	framework.Must(s.T, s.software.InstallDriver(s.Context(), machine.Host))
+	framework.Must(s.T, framework.JoinHost(s.Context(), machine, regexp.MustCompile(`tombolo1\.[^@\s]+@[0-9.:]+`).FindString(line)))
+	framework.Must(s.T, machine.StartHostProcess())
+	return machine.Host
+}
 
-	p.Cleanup(func() { // containerd creates the source of a device's mount, and the hosts share this machine's /tmp
-		_ = os.Remove(sampleDevice + "1")
-		_ = os.Remove(sampleDevice + "2")
+func (s *gpuSite) awaitGPUStatus(text string) {
+	s.Helper()
+	poll.Eventually(s.T, framework.Timeout, "a status with "+text, func() error {
+		if out, _ := s.Plugin("status", edgeGPUNode); !strings.Contains(out, text) {
+			return poll.ErrNotYet
+		}
+		return nil
 	})
-	const sockets = "/var/lib/kubelet/device-plugins"
-	spec := v1.PodSpec{
-		NodeSelector: map[string]string{"nvidia.com/gpu.present": "true"},
-		Volumes:      []v1.Volume{{Name: "sockets", HostPath: &v1.HostPathVolumeSource{Path: sockets}}},
-		Containers: []v1.Container{{
-			Name:         "plugin",
-			Image:        images.SampleDevicePlugin,
-			VolumeMounts: []v1.VolumeMount{{Name: "sockets", MountPath: sockets}},
-		}},
+}
+
+// runBlock runs the page's first block that has a line, in the repository's root, with one text replaced.
+func (s *gpuSite) runBlock(line, text, replacement string) string {
+	s.Helper()
+	cmd := s.Env.Cluster.Command(s.Context(), "bash", "-euc", strings.Replace(gpuBlock(s.T, line), text, replacement, 1))
+	cmd.Dir = repo.Path()
+	cmd.Env = append(cmd.Env, "KUBECONFIG="+s.Env.Cluster.Kubeconfig())
+	out, err := cmd.CombinedOutput()
+	s.Logf("%s", out)
+	if err != nil {
+		s.Fatalf("the block with %q returned %v:\n%s", line, err, s.Kubectl("describe", "pods", "-n", "default"))
 	}
-	framework.Must(p.T, yaml.UnmarshalStrict([]byte(inputs[1]), &spec))
-	labels := map[string]string{"app": "sample-device-plugin"}
-	_, err = p.Client().AppsV1().DaemonSets(p.Namespace).Create(p.Context(), &appsv1.DaemonSet{
-		Name: "sample-device-plugin",
-		Spec: appsv1.DaemonSetSpec{
-			Selector: &metav1.LabelSelector{MatchLabels: labels},
-			Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: spec},
-		},
-	}, metav1.CreateOptions{})
-	framework.Must(p.T, err)
+	return string(out)
+}
+
+func (s *gpuSite) requireJobSeesOneGPU() {
+	s.Helper()
+	if out := s.runBlock("kind: Job", "--timeout 15m", "--timeout "+framework.HelmTimeout); strings.Count(out, "GPU-") != 1 {
+		s.Errorf("the Job's log has %d GPUs, want 1", strings.Count(out, "GPU-"))
+	}
+	s.Kubectl("delete", "job", "gpu", "-n", "default")
+}
+
+// requireNoGPUWithoutALimit runs a container with the variable of CUDA's images.
+func (s *gpuSite) requireNoGPUWithoutALimit() {
+	s.Helper()
+	container := v1.Container{
+		Name: "main", Image: nvidia.WorkloadImage, Command: []string{"sleep", "3600"},
+		Env: []v1.EnvVar{{Name: "NVIDIA_VISIBLE_DEVICES", Value: "all"}},
+	}
+	pod := s.AwaitPodReady(s.CreatePod(&v1.Pod{
+		Name: "unlimited", Namespace: s.Namespace,
+		Spec: v1.PodSpec{NodeName: edgeGPUNode, Containers: []v1.Container{container}},
+	}))
+	if devices := s.Kubectl("exec", pod.Name, "--", "ls", "/dev"); strings.Contains(devices, "nvidia") {
+		s.Errorf("a pod without a limit has the devices:\n%s", devices)
+	}
 }

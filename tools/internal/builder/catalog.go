@@ -26,6 +26,8 @@ type Part struct {
 	Tags []string
 	// Cgo links the part statically against the C library of the machine that builds; otherwise cgo is off.
 	Cgo bool
+	// Dynamic makes a part with Cgo link dynamically, so that it can load libraries.
+	Dynamic bool
 	// Vars are the values given to the linker with -X. "{version}" stands for the version with its leading v, "{major}" and
 	// "{minor}" for its first two numbers.
 	Vars []string
@@ -127,6 +129,14 @@ func ciliumPart(name, dir string) Part {
 	return p
 }
 
+// nvidiaPart is a program of NVIDIA that loads the driver's library.
+func nvidiaPart(name, folder, repository string) Part {
+	p := goPart(name, folder, "github.com/NVIDIA/"+repository, "cmd/"+name)
+	p.Cgo, p.Dynamic = true, true
+	p.Needs = []string{"gcc", "libc6-dev"}
+	return p
+}
+
 // Catalogue returns every part, in the order in which "all" builds them: small ones that unblock others come first.
 func Catalogue() []Part {
 	crictl := withProductTag(goPart("crictl", "crictl", "sigs.k8s.io/cri-tools", "cmd/crictl"))
@@ -195,6 +205,9 @@ func Catalogue() []Part {
 		pluginPart("livenessprobe", "github.com/kubernetes-csi/livenessprobe", "cmd/livenessprobe"),
 		pluginPart("csi-resizer", "github.com/kubernetes-csi/external-resizer/v2", "cmd/csi-resizer"),
 		kubernetesPart("sample-device-plugin", "test/images/sample-device-plugin"),
+		nvidiaPart("nvidia-device-plugin", "nvidia-device-plugin", "k8s-device-plugin"),
+		nvidiaPart("nvidia-ctk", "nvidia-toolkit", "nvidia-container-toolkit"),
+		nvidiaPart("nvidia-container-runtime", "nvidia-toolkit", "nvidia-container-toolkit"),
 		goPart("metrics-server", "metrics-server", "sigs.k8s.io/metrics-server", "cmd/metrics-server"),
 		goPart("kube-network-policies", "kube-network-policies", "sigs.k8s.io/kube-network-policies", "cmd"),
 		goPart("local-path-provisioner", "local-path-provisioner", "github.com/rancher/local-path-provisioner", ""),
@@ -252,7 +265,7 @@ func Sets() []Set {
 		},
 		{
 			Name: "e2e-long", Why: "make e2e: the programs that only long tests use, after e2e",
-			Parts: []string{"kubeadm", "proxy-server", "proxy-agent", "sample-device-plugin"},
+			Parts: []string{"kubeadm", "proxy-server", "proxy-agent"},
 			Needs: []string{"dbus-daemon", "docker-registry", "nginx", "openssh-client", "prometheus", "zstd"},
 		},
 		{
@@ -264,6 +277,11 @@ func Sets() []Set {
 			Name:  "plugins",
 			Why:   "the plugins of make e2e and make conformance-quick, after testbed",
 			Parts: []string{"csi-node-driver-registrar", "generic-device-plugin"},
+		},
+		{
+			Name: "nvidia", Why: "make e2e: the GPU guide, after testbed",
+			Parts: []string{"nvidia-device-plugin", "nvidia-ctk", "nvidia-container-runtime"},
+			Needs: []string{"gcc", "libc6-dev"}, // for the driver's stand-in
 		},
 		{
 			Name: "plugins-extra", Why: "make conformance: the other plugins of the DRA and CSI groups, after plugins",

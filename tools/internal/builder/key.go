@@ -98,7 +98,7 @@ func goArguments(p Part, version string) []string {
 	for _, v := range p.Vars {
 		ldflags = append(ldflags, "-X", expand(v, version))
 	}
-	if p.Cgo {
+	if p.Cgo && !p.Dynamic {
 		ldflags = append(ldflags, "-linkmode", "external", "-extldflags", "-static")
 	}
 	args := []string{"-trimpath", "-buildvcs=false", "-ldflags", strings.Join(ldflags, " ")}

@@ -38,7 +38,7 @@ func (v *clusterView) gpuFindings() []diagnostics.Finding {
 		return checkGPU.Skip("NVIDIA's DRA driver offers the GPUs; run: kubectl get resourceslices")
 	}
 	return checkGPU.Warn(noGPU+"NVIDIA's device plugin has no pod on this Node",
-		"install its chart with the values in deploy/nvidia.yaml; see docs/gpus.md")
+		"install its chart with the values in deploy/nvidia.yaml, and let it tolerate the Node's taints; see docs/gpus.md")
 }
 
 func (v *clusterView) pluginFindings(plugin *v1.Pod) []diagnostics.Finding {
