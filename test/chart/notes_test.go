@@ -70,6 +70,9 @@ func TestNotesOfAnEdgePoolHaveItsFlagsAndTolerations(t *testing.T) {
 				t.Errorf("%s: the notes lack %q:\n%s", values, text, notes)
 			}
 		}
+		if strings.Contains(notes, "tombolo.dev/burst") {
+			t.Errorf("%s: the notes advise the label that keeps pods off this pool:\n%s", values, notes)
+		}
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -70,6 +71,22 @@ func TestEveryAlertHasACaseAndIsDocumented(t *testing.T) {
 	}
 	if d := cmp.Diff(want, got); d != "" {
 		t.Errorf("alerts with their severity and delay (-rules +docs/operations.md):\n%s", d)
+	}
+}
+
+func TestEveryAlertLinksToItsSection(t *testing.T) {
+	rules, err := ReadRules()
+	must(t, err)
+	manual, err := os.ReadFile("../../docs/troubleshooting.md")
+	must(t, err)
+	var links []string
+	for _, heading := range regexp.MustCompile(`(?m)^#+ (.*)`).FindAllStringSubmatch(string(manual), -1) {
+		links = append(links, "https://tombolo-dev.github.io/tombolo/troubleshooting/#"+strings.ReplaceAll(strings.ToLower(heading[1]), " ", "-"))
+	}
+	for _, alert := range rules.Alerts() {
+		if link := alert.Annotations["runbook_url"]; !slices.Contains(links, link) {
+			t.Errorf("the runbook_url of %s is %q, want a section of docs/troubleshooting.md", alert.Name, link)
+		}
 	}
 }
 

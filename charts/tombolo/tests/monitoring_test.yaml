@@ -17,7 +17,7 @@ tests:
   - it: omits excluded alerts, and a group without alerts
     set:
       metrics:
-        prometheusRule: {enabled: true, exclude: [TomboloNodeNotReady, TomboloPoolNearlyFull, TomboloPoolJoinsRejected, TomboloPoolHostAbsent, TomboloPoolReleasesPaused, TomboloPoolReleaseBlocked]}
+        prometheusRule: {enabled: true, exclude: [TomboloNodeNotReady, TomboloPoolDown, TomboloPoolJoinsRejected, TomboloPoolHostAbsent, TomboloPoolReleaseBlocked]}
     asserts:
       - lengthEqual: {path: spec.groups, count: 4}
       - equal: {path: 'spec.groups[0].rules[0].alert', value: TomboloNodeUnreachable}

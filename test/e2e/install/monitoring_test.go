@@ -100,7 +100,8 @@ func TestMonitoring(t *testing.T) {
 		framework.Must(t, spot.host.HostProcess.Kill())
 		framework.Must(t, f.HostProcess.Kill())
 		p.awaitAlert(t, "TomboloPoolJoinsRejected", "firing", "Requests to pool spot ended with the result refused_token.")
-		p.awaitAlert(t, "TomboloPoolHostAbsent", "pending", "The host of "+spot.metrics[0]+" in pool spot is not connected.")
+		p.awaitAlert(t, "TomboloPoolDown", "pending", "Pool spot has lost 1 of its hosts.")
+		p.awaitValue(t, `absent(ALERTS{alertname="TomboloPoolHostAbsent"})`, "1")
 		p.awaitAlert(t, "TomboloLinkDown", "firing", "Node over-tls cannot reach its host.")
 		p.awaitValue(t, panelQuery(t, dashboard, "Links down"), "2")
 		p.awaitValue(t, `count(ALERTS{alertstate="firing"})`, "2")
@@ -157,7 +158,7 @@ func requireSeries(f *framework.Fixture, p prometheusServer, expr string) {
 			}
 			continue
 		}
-		if !strings.HasPrefix(selector, "kube_node_status_condition{") {
+		if !strings.HasPrefix(selector, "kube_node_status_condition{") && !strings.HasPrefix(selector, "ALERTS{") {
 			p.awaitValue(f.T, "group("+selector+")", "1")
 		}
 	}

@@ -106,13 +106,13 @@ tests:
         eval_time: 25m
         exp_samples: []
 
-  - name: a link is lost four times, and another twice
+  - name: a link is lost seven times, and another only in an upgrade and a rollback
     interval: 1m
     input_series:
       - {series: 'kubelet_node_name{job="tombolo", instance="bad", node="bad"}', values: 1x70}
       - {series: 'kubelet_node_name{job="tombolo", instance="good", node="good"}', values: 1x70}
-      - {series: 'tombolo_node_link_losses_total{job="tombolo", instance="bad"}', values: 0 0 1 2 3 4x65}
-      - {series: 'tombolo_node_link_losses_total{job="tombolo", instance="good"}', values: 0 0 1 2x67}
+      - {series: 'tombolo_node_link_losses_total{job="tombolo", instance="bad"}', values: 0 0 1 2 3 7x65}
+      - {series: 'tombolo_node_link_losses_total{job="tombolo", instance="good"}', values: 0 0 3 6x67}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 2m
@@ -341,6 +341,7 @@ tests:
             exp_annotations:
               summary: A link certificate needs renewal.
               description: The host certificate of the link of node bad expires in 13d 23h 59m 0s. Issue a new one with "tombolo pki host".
+              runbook_url: https://tombolo-dev.github.io/tombolo/troubleshooting/#a-certificate-or-key-is-rejected
 
   - name: the CA of a pool has 13 days left
     interval: 1m
@@ -355,6 +356,7 @@ tests:
             exp_annotations:
               summary: A link certificate needs renewal.
               description: The ca certificate of the link of node bad expires in 13d 0h 0m 0s. The pool has failed to extend its CA, and the node pod's log has the cause.
+              runbook_url: https://tombolo-dev.github.io/tombolo/troubleshooting/#a-certificate-or-key-is-rejected
 
   - name: a host rejects a client
     interval: 1m
@@ -435,46 +437,6 @@ tests:
         eval_time: 30m
         exp_samples: []
 
-  - name: nine of ten slots are claimed, and half of another pool
-    interval: 1m
-    input_series:
-      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="spot-0", pool="spot"}', values: 1x30}
-      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="spot-1", pool="spot"}', values: 1x30}
-      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="spot-2", pool="spot"}', values: 1x30}
-      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="spot-3", pool="spot"}', values: 1x30}
-      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="spot-4", pool="spot"}', values: 1x30}
-      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="spot-5", pool="spot"}', values: 1x30}
-      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="spot-6", pool="spot"}', values: 1x30}
-      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="spot-7", pool="spot"}', values: 1x30}
-      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="spot-8", pool="spot"}', values: 1x19 0x5}
-      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="spot-9", pool="spot"}', values: 0x30}
-      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="other-0", pool="other"}', values: 0x30}
-      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="other-1", pool="other"}', values: 1x30}
-    promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 14m
-        exp_samples: []
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 15m
-        exp_samples:
-          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloPoolNearlyFull", severity="warning", pool="spot"}', value: 1}
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 20m
-        exp_samples: []
-
-  - name: a pool with slots on demand is measured by its size, not by its pods
-    interval: 1m
-    input_series:
-      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="spot-0", pool="spot"}', values: 1x30}
-      - {series: 'tombolo_pool_size{job="tombolo", instance="spot-0", pool="spot"}', values: 50x30}
-      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="full-0", pool="full"}', values: 1x30}
-      - {series: 'tombolo_pool_size{job="tombolo", instance="full-0", pool="full"}', values: 1x30}
-    promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 15m
-        exp_samples:
-          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloPoolNearlyFull", severity="warning", pool="full"}', value: 1}
-
   - name: a pool rejects joins, apart from its routine requests
     interval: 1m
     input_series:
@@ -483,6 +445,7 @@ tests:
       - {series: 'tombolo_pool_requests_total{job="tombolo", instance="a", pool="spot", result="refused_request"}', values: 0 0 1x30}
       - {series: 'tombolo_pool_requests_total{job="tombolo", instance="a", pool="spot", result="failed"}', values: 0 0 1x30}
       - {series: 'tombolo_pool_requests_total{job="tombolo", instance="a", pool="spot", result="joined"}', values: 0+1x30}
+      - {series: 'tombolo_pool_requests_total{job="tombolo", instance="a", pool="spot", result="deferred"}', values: 0+1x30}
       - {series: 'tombolo_pool_requests_total{job="tombolo", instance="a", pool="spot", result="renewed"}', values: 0+1x30}
       - {series: 'tombolo_pool_requests_total{job="tombolo", instance="a", pool="spot", result="leaving"}', values: 0+1x30}
       - {series: 'tombolo_pool_requests_total{job="tombolo", instance="a", pool="spot", result="refused_certificate"}', values: 0+1x30}
@@ -501,22 +464,37 @@ tests:
         eval_time: 18m
         exp_samples: []
 
-  - name: paused releases raise one alert for the pool
+  - name: the loss of all sites of a full pool after their upgrade raises one alert, and the site that stays away another
     interval: 1m
     input_series:
-      - {series: 'tombolo_pool_release_paused{job="tombolo", instance="a", pool="spot"}', values: 0 0 1 1 0}
-      - {series: 'tombolo_pool_release_paused{job="tombolo", instance="b", pool="spot"}', values: 0 0 1 1 0}
+      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="0", pool="edge"}', values: 1x22}
+      - {series: 'tombolo_pool_release_blocked{job="tombolo", instance="0", pool="edge", node="edge-0"}', values: 0x22}
+      - {series: 'tombolo_pool_host_connected{job="tombolo", instance="0", pool="edge"}', values: 1 1 0x20}
+      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="1", pool="edge"}', values: 1x22}
+      - {series: 'tombolo_pool_release_blocked{job="tombolo", instance="1", pool="edge", node="edge-1"}', values: 0x22}
+      - {series: 'tombolo_pool_host_connected{job="tombolo", instance="1", pool="edge"}', values: 1 1 0x8 1x11}
+      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="2", pool="edge"}', values: 1x22}
+      - {series: 'tombolo_pool_release_blocked{job="tombolo", instance="2", pool="edge", node="edge-2"}', values: 0x22}
+      - {series: 'tombolo_pool_host_connected{job="tombolo", instance="2", pool="edge"}', values: 1 1 0x8 1x11}
+      - {series: 'kubelet_node_name{job="tombolo", instance="0", node="edge-0"}', values: 1x22}
+      - {series: 'tombolo_host_up{job="tombolo", instance="0"}', values: 1 1 0x20}
+      - {series: 'tombolo_node_link_losses_total{job="tombolo", instance="0"}', values: 0 3 4x20}
+      - {series: 'tombolo_host_upgrade_state{job="tombolo", instance="0", state="Failed"}', values: 0 0 0 1x19}
+      - {series: 'tombolo_autoscaler_paused{job="tombolo", instance="scaler", pool="edge", cause="disconnected"}', values: 0 0 0 1x7 0x11}
+      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="free", pool="empty"}', values: 0x22}
+      - {series: 'tombolo_pool_host_connected{job="tombolo", instance="free", pool="empty"}', values: 0x22}
     promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 1m
-        exp_samples: []
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 3m
-        exp_samples:
-          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloPoolReleasesPaused", severity="critical", pool="spot"}', value: 1}
       - expr: ALERTS{alertstate="firing"}
         eval_time: 4m
         exp_samples: []
+      - expr: max_over_time(ALERTS{alertstate="firing"}[10m])
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertstate="firing", alertname="TomboloPoolDown", severity="critical", pool="edge"}', value: 1}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloPoolHostAbsent", severity="warning", pool="edge", node="edge-0"}', value: 1}
 
   - name: a Node that is kept for a StatefulSet's pod is named
     interval: 1m
@@ -537,6 +515,7 @@ tests:
     input_series:
       - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="bad", pool="spot"}', values: 1x9 0x5}
       - {series: 'tombolo_pool_host_connected{job="tombolo", instance="bad", pool="spot"}', values: 0x30}
+      - {series: 'tombolo_pool_release_blocked{job="tombolo", instance="bad", pool="spot", node="bad"}', values: 0x30}
       - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="good", pool="spot"}', values: 1x30}
       - {series: 'tombolo_pool_host_connected{job="tombolo", instance="good", pool="spot"}', values: 1x30}
       - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="free", pool="spot"}', values: 0x30}
@@ -553,18 +532,16 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 5m
         exp_samples:
-          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloPoolHostAbsent", severity="warning", pool="spot", instance="bad"}', value: 1}
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloPoolHostAbsent", severity="warning", pool="spot", node="bad"}', value: 1}
       - expr: ALERTS{alertstate="firing"}
         eval_time: 10m
         exp_samples: []
 
-  - name: an autoscaler that stops answering raises an alert, and one that was replaced does not
+  - name: an autoscaler that stops answering raises an alert
     interval: 1m
     input_series:
-      - {series: 'tombolo_autoscaler_max_machines{job="tombolo", instance="a", pool="bad"}', values: 3 3 stale}
-      - {series: 'up{job="tombolo", instance="a"}', values: 1 1 0x20}
-      - {series: 'tombolo_autoscaler_max_machines{job="tombolo", instance="b", pool="good"}', values: 3 3 stale}
-      - {series: 'up{job="tombolo", instance="b"}', values: 1 0 stale}
+      - {series: 'tombolo_pool_autoscaled{job="tombolo", instance="slot", pool="bad"}', values: 1x20}
+      - {series: 'tombolo_autoscaler_last_success_timestamp_seconds{job="tombolo", instance="a", pool="bad"}', values: 0 60 stale}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 11m
@@ -572,7 +549,7 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 12m
         exp_samples:
-          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloAutoscalerDown", severity="warning", pool="bad"}', value: 1}
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloAutoscalerStalled", severity="warning", pool="bad"}', value: 1}
 
   - name: an autoscaler that has never started raises an alert for its pool only
     interval: 1m
@@ -682,12 +659,13 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertstate="firing", alertname="TomboloAutoscalerDeletionStuck", severity="warning", pool="bad"}', value: 1}
 
-  - name: a failed host upgrade raises an alert at once, and the stopped ones raise a single alert later
+  - name: a failed host upgrade raises an alert, and the stopped ones raise a single alert later
     interval: 1m
     input_series:
       - {series: 'kubelet_node_name{job="tombolo", instance="a", node="edge-1"}', values: 1x20}
       - {series: 'kubelet_node_name{job="tombolo", instance="b", node="edge-2"}', values: 1x20}
       - {series: 'kubelet_node_name{job="tombolo", instance="c", node="edge-3"}', values: 1x20}
+      - {series: 'tombolo_host_up{job="tombolo", instance="a"}', values: 1x20}
       - {series: 'tombolo_host_upgrade_state{job="tombolo", instance="a", state="Failed"}', values: 0 1x19}
       - {series: 'tombolo_host_upgrade_state{job="tombolo", instance="a", state="Stopped"}', values: 0x20}
       - {series: 'tombolo_host_upgrade_state{job="tombolo", instance="b", state="Stopped"}', values: 0 1x19}
@@ -697,7 +675,7 @@ tests:
         eval_time: 0m
         exp_samples: []
       - expr: ALERTS{alertstate="firing"}
-        eval_time: 1m
+        eval_time: 3m
         exp_samples:
           - {labels: 'ALERTS{alertstate="firing", alertname="TomboloHostUpgradeFailed", severity="warning", node="edge-1"}', value: 1}
       - expr: ALERTS{alertstate="firing"}

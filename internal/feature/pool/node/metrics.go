@@ -20,6 +20,7 @@ const (
 	resultRefusedFull        = "refused_full"
 	resultRefusedCertificate = "refused_certificate"
 	resultRefusedRequest     = "refused_request"
+	resultDeferred           = "deferred"
 	resultFailed             = "failed"
 	resultForwarded          = "forwarded"
 )
@@ -62,7 +63,7 @@ func newMetrics(member *Member) *metrics {
 	return &metrics{
 		requests: counter("tombolo_pool_requests_total", "Number of join, renewal and leave requests from hosts, by result.", "result",
 			resultJoined, resultInspected, resultRenewed, resultLeaving, resultForwarded,
-			resultRefusedToken, resultRefusedFull, resultRefusedCertificate, resultRefusedRequest, resultFailed),
+			resultRefusedToken, resultRefusedFull, resultRefusedCertificate, resultRefusedRequest, resultDeferred, resultFailed),
 		freed: counter("tombolo_pool_releases_total", "Number of times that the pool removed the host that this node pod served, which "+
 			"frees the pod's slot for another host, by reason.", "reason",
 			store.ReasonAbsent, store.ReasonLeft, store.ReasonRevoked),

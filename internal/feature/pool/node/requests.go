@@ -110,10 +110,12 @@ func refusal(err error) (result string, response joinproto.Response) {
 	case errors.Is(err, errRevoked):
 		response.Revoked = true
 		return resultRefusedCertificate, response
-	case errors.Is(err, errNotMoving), errors.Is(err, errUndecided):
-	case !errors.Is(err, store.ErrStarting) && !errors.Is(err, store.ErrFreeing) && !errors.Is(err, store.ErrContested):
-		response.Refusal = "internal error; see the log of the pool's pods"
+	case errors.Is(err, errNotMoving), errors.Is(err, errUndecided),
+		errors.Is(err, store.ErrStarting), errors.Is(err, store.ErrFreeing), errors.Is(err, store.ErrContested):
+		response.Temporary = true
+		return resultDeferred, response
 	}
+	response.Refusal = "internal error; see the log of the pool's pods"
 	response.Temporary = true
 	return resultFailed, response
 }
