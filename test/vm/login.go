@@ -40,8 +40,8 @@ func newLogin(address netip.Addr) (login, []File, error) {
 		return login{}, nil, err
 	}
 	return login{address: address, user: user, host: host.PublicKey()}, []File{
-		{Path: "/etc/ssh/ssh_host_ed25519_key", Mode: 0o600, Data: hostPEM},
-		{Path: "/etc/ssh/sshd_config.d/vm.conf", Data: "HostKey /etc/ssh/ssh_host_ed25519_key\nUsePAM no\nUseDNS no\n"},
+		{Path: "/etc/ssh/vm_key", Mode: 0o600, Data: hostPEM},
+		{Path: "/etc/ssh/sshd_config.d/vm.conf", Data: "HostKey /etc/ssh/vm_key\nUsePAM no\nUseDNS no\n"},
 		{Path: "/root/.ssh/authorized_keys", Mode: 0o600, Data: string(ssh.MarshalAuthorizedKey(user.PublicKey()))},
 	}, nil
 }

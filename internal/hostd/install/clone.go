@@ -8,12 +8,15 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 )
 
 const (
 	machineIDPath     = "/etc/machine-id"
 	dbusMachineIDPath = "/var/lib/dbus/machine-id"
 	sshDir            = "/etc/ssh"
+	// keygenTimeout allows for an RSA key on a slow machine that is still booting.
+	keygenTimeout = 5 * time.Minute
 )
 
 // Image describes the machine on which Prepare ran.
@@ -79,7 +82,7 @@ func (i *Installer) replaceSSHKeys(ctx context.Context, shared map[string]string
 		}
 	}
 	i.progress("Creating this machine's own SSH host keys.")
-	if _, err := i.run(ctx, probeTimeout, "ssh-keygen", "-A"); err != nil {
+	if _, err := i.run(ctx, keygenTimeout, "ssh-keygen", "-A"); err != nil {
 		return err
 	}
 	for _, unit := range []string{"ssh.service", "sshd.service"} {
