@@ -8,6 +8,9 @@
 //
 // With -sandboxes, it compares the start of a pod sandbox with the built-in CNI plugin and with the bridge plugin instead.
 //
+// With -kubelet-api, it measures kubectl's streams and the scrapes of the stats instead, through the API server. Their CPU time is that of
+// the node agent's processes, without containerd's.
+//
 // With -profiles, it also records each round of a node with perf, which adds to the measured CPU time. Read a profile with
 // "perf --buildid-dir DIR/symbols report -i FILE".
 //

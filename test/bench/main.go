@@ -50,8 +50,9 @@ type options struct {
 	plot      string
 	input     string
 
-	profiles  string
-	sandboxes int
+	profiles   string
+	sandboxes  int
+	kubeletAPI bool
 }
 
 func main() { command.Run("bench", run) }
@@ -67,6 +68,7 @@ func parseFlags(args []string) (*options, error) {
 	all := strings.Join([]string{targetCRI, string(nodes.Kubelet), string(nodes.TomboloUnix), string(nodes.TomboloTLS), targetWAN, targetFar}, ",")
 	targets := flags.String("targets", all, "targets to measure; results are compared with the first")
 	flags.IntVar(&o.sandboxes, "sandboxes", 0, "instead of the rounds, start this many sandboxes with the bridge CNI plugin and with the built-in one")
+	flags.BoolVar(&o.kubeletAPI, "kubelet-api", false, "instead of the lifecycle, measure exec, port-forward, logs, and the scrapes with the pods of -bursts")
 	flags.StringVar(&o.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
 	flags.StringVar(&o.output, "output", filepath.Join(os.TempDir(), "tombolo-bench.json"), "file for all samples")
 	flags.StringVar(&o.plot, "plot", filepath.Join(os.TempDir(), "tombolo-bench.svg"), "file for the SVG plot")
@@ -141,6 +143,9 @@ func run(ctx context.Context, args []string, out io.Writer) (err error) {
 	defer func() { err = errors.Join(err, closePaths(targets)) }()
 	if err != nil {
 		return err
+	}
+	if o.kubeletAPI {
+		return o.compareKubeletAPIs(ctx, cluster, targets, out)
 	}
 	f, measured := o.measure(ctx, targets, out)
 	if measured == nil {
