@@ -59,7 +59,7 @@ func newGuide(t *testing.T, test string) *guide {
 	env := framework.NewEnvironment(t, testbed.Options{Log: os.Stdout, APIServerFlags: []string{"--kubelet-certificate-authority="}})
 	c := env.Cluster
 	g := &guide{T: t, cluster: c, blocks: blocks, left: maps.Clone(blocks), started: map[string]int{}, edge: &place{}, workstation: &place{}}
-	g.edge.host, err = c.AddHost(t.Context(), edgeName, testbed.HostOptions{})
+	g.edge.host, err = c.AddHost(t.Context(), edgeName, testbed.HostOptions{Bare: true}) // its NetworkPolicy needs all of the page's permissions
 	framework.Must(t, err)
 	g.workstation.host, err = c.AddHost(t.Context(), "desk", testbed.HostOptions{WithoutContainerd: true})
 	framework.Must(t, err)
