@@ -65,6 +65,8 @@ type ConnectorOptions struct {
 	// Revoked is called each time an authenticated node reports that the host's certificate was revoked. The next attempt waits for
 	// it, and Close cancels its context. Optional.
 	Revoked func(context.Context)
+	// Replaced is called before Revoked if another machine has taken the host's Node. Optional.
+	Replaced func()
 	// Expired is like Revoked, for a pool that requests the renewal of an expired certificate. Optional.
 	Expired func(context.Context)
 	// Protocols returns further ALPN entries for each main connection. Notice receives the notice in the greeting of each accepted one,
@@ -210,6 +212,9 @@ func (c *Connector) failed(d *dialer, err error) {
 	if reverse.IsRevoked(err) {
 		c.growsAt = time.Time{}
 		c.lanes.EndAll(err)
+		if c.o.Replaced != nil && errors.Is(err, rejection.ErrReplaced) {
+			c.o.Replaced()
+		}
 		if c.o.Revoked != nil {
 			c.o.Revoked(c.ctx)
 		}

@@ -217,7 +217,8 @@ func (a *assembly) kubeletAPI(env *component.Env, e *lifecycle.Engine, runtime *
 		HostTime: monitor.HostTime, LinkDown: monitor.LinkDown, Facts: monitor.Facts,
 		Config: o.configz(env), Version: nodestatus.KubeletVersion(o.Version), Debug: o.Debug,
 		Status:   status.ServeHTTP,
-		Checks:   o.checksHandler(a.conn),
+		Checks:   o.checksHandler(a.conn, env.Network.Check),
+		Trace:    env.Network.Trace,
 		Gatherer: o.Registry, Clock: o.Clock, Logger: o.Logger.With("part", "kubelet-api"), Registerer: a.metrics,
 	})
 }

@@ -182,7 +182,8 @@ func describePullFailure(pod *v1.Pod, problem *diagnostics.PodProblem) string {
 }
 
 // checksHandler runs the checks of tombolo check over the node's connection. It returns nil without Options.Checks.
-func (o *Options) checksHandler(conn *hostconn.Connection) http.HandlerFunc {
+// checkNetwork may be nil.
+func (o *Options) checksHandler(conn *hostconn.Connection, checkNetwork func(context.Context) diagnostics.Findings) http.HandlerFunc {
 	if o.Checks == nil {
 		return nil
 	}
@@ -196,7 +197,11 @@ func (o *Options) checksHandler(conn *hostconn.Connection) http.HandlerFunc {
 		}
 		options := o.Checks()
 		options.Host, options.Live, options.Timeout, options.Clock = o.Host, conn, checksTimeout, o.Clock
-		writeJSON(w, preflight.NewReport(preflight.Observe(r.Context(), options)))
+		var network diagnostics.Findings
+		if checkNetwork != nil {
+			network = checkNetwork(r.Context())
+		}
+		writeJSON(w, preflight.NewReport(preflight.Observe(r.Context(), options), network...))
 	}
 }
 

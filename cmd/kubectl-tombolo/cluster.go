@@ -37,7 +37,7 @@ type clusterOptions struct {
 func (o *clusterOptions) addFlags(fs *pflag.FlagSet) {
 	names := clientcmd.RecommendedConfigOverrideFlags("")
 	names.ClusterOverrideFlags.APIServer.ShortName = "s"
-	names.ContextOverrideFlags.Namespace.Description = "The pool's namespace; by default, all namespaces are searched"
+	names.ContextOverrideFlags.Namespace.Description = "The namespace of the pool, or of trace's pod; by default, all namespaces are searched for a pool"
 	names.Timeout.Description = "How long to wait for each API request, such as 30s; 0 selects one minute"
 	clientcmd.BindOverrideFlags(&o.overrides, fs, names)
 	fs.StringVar(&o.kubeconfig, "kubeconfig", "", "Path to the kubeconfig file; defaults to $KUBECONFIG or ~/.kube/config")

@@ -81,12 +81,12 @@ func TestStatusOfOneNodeShowsContainerdsJournal(t *testing.T) {
 	const journal = "/nodes/edge/proxy/tombolo/containerdlog"
 	a := statusAPI{"/nodes/edge/proxy" + diagnostics.PathChecks: "{}"}
 	a.addNode("edge", v1.ConditionTrue, "{}")
-	a.run(t, "edge").expect(0, "containerd's journal: the node's process does not serve this request")
+	a.run(t, "edge", "--all").expect(0, "containerd's journal: the node's process does not serve this request")
 	a[journal] = plainError{http.StatusForbidden, "set allow.nodeLogs"}
-	a.run(t, "edge").expect(0, "containerd's journal: set allow.nodeLogs")
+	a.run(t, "edge", "--all").expect(0, "containerd's journal: set allow.nodeLogs")
 
 	a[journal] = "oldest\n" + strings.Repeat("middle\n", printedLogLines) + "bad config\x1b]0;title\a\r\n"
-	r := a.run(t, "edge").expect(0, "containerd's journal: middle", "bad config ]0;title")
+	r := a.run(t, "edge", "--all").expect(0, "containerd's journal: middle", "bad config ]0;title")
 	if strings.Contains(r.stdout, "oldest") || strings.ContainsAny(r.stdout, "\x1b\a\r") {
 		t.Errorf("the output has the whole journal, or a control character: %q", r.stdout)
 	}

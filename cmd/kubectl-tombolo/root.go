@@ -78,8 +78,8 @@ func (p *process) run(ctx context.Context, args []string) int {
 
 func newRootCommand(p *process) *cobra.Command {
 	root := newGroup("kubectl-tombolo", "Add machines to a Tombolo pool, remove them, and inspect and restart hosts",
-		newAddCommand(p), newRemoveCommand(p), newStatusCommand(p), newRestartCommand(p), newMachinesCommand(p), newTokenCommand(p),
-		newRotateCommand(p), &cobra.Command{
+		newAddCommand(p), newRemoveCommand(p), newStatusCommand(p), newTraceCommand(p), newWaitCommand(p), newRestartCommand(p),
+		newMachinesCommand(p), newTokenCommand(p), newRotateCommand(p), &cobra.Command{
 			Use:   "version",
 			Short: "Print the plugin's version",
 			Args:  exactArgs(0, "no arguments"),

@@ -28,6 +28,7 @@ var errFindings = errors.New("a check failed")
 type statusOptions struct {
 	output, selector, bundle string
 	labelColumns             []string
+	all                      bool
 }
 
 func (o *statusOptions) table() statusTable {
@@ -43,8 +44,8 @@ func newStatusCommand(p *process) *cobra.Command {
 It warns about DaemonSet rollouts that offline nodes stall, machines that have no autoscaler, unfinished uninstall hooks,
 chart values that do not suit the cluster, and the Calico, Cilium and Admin network policies that the hosts ignore.
 
-With a node name, it also runs the checks of 'tombolo check' over the node's link, and prints the ends of the host's log and of
-containerd's journal if the host policy allows that. The exit status is then 3 if a check failed, and 1 if the checks could not run.
+With a node name, it also runs the checks of 'tombolo check' over the node's link, tests the cluster DNS, and prints the failures
+and warnings. The exit status is then 3 if a check failed, and 1 if the checks could not run.
 It also warns about unenforced NetworkPolicies, unreachable pod IPs, missing resource metrics, and absent or blocked DaemonSets.
 
 The command needs permission to list or get nodes, and to get nodes/proxy. A bundle also needs permission to list pods and events.
@@ -72,6 +73,7 @@ The warnings about a pool's CA need permission to list Leases, and to get the po
 	cmd.Flags().StringVarP(&o.output, "output", "o", "text", "text, wide or json; wide adds what identifies each machine")
 	cmd.Flags().StringSliceVarP(&o.labelColumns, "label-columns", "L", nil, "Node labels to show as columns, such as location,tier")
 	cmd.Flags().StringVarP(&o.selector, "selector", "l", "", "label selector for the nodes, such as location=berlin")
+	cmd.Flags().BoolVar(&o.all, "all", false, "with a node name, also print the other checks, and the ends of the host's log and of containerd's journal")
 	cmd.Flags().StringVar(&o.bundle, "bundle", "", "also save the status, checks, logs, Node, pods and events as this new .tar.gz file, without Secrets or env values")
 	return cmd
 }
@@ -88,6 +90,8 @@ func (o *statusOptions) validate(args []string) error {
 		return usagef("--selector and a node name are mutually exclusive: omit one of them")
 	case len(args) == 0 && o.bundle != "":
 		return usagef("--bundle needs a node name")
+	case len(args) == 0 && o.all:
+		return usagef("--all needs a node name")
 	}
 	return nil
 }
@@ -134,7 +138,7 @@ func (o *statusOptions) showNode(ctx context.Context, p *process, client kuberne
 	case o.output == "json":
 		err = redact.WriteJSON(p.stdout, details)
 	default:
-		err = p.printDetails(o.table(), details)
+		err = p.printDetails(o.table(), details, o.all)
 	}
 	if err == nil && o.bundle != "" {
 		err = p.saveBundle(ctx, client, o.bundle, node, details)
@@ -144,7 +148,7 @@ func (o *statusOptions) showNode(ctx context.Context, p *process, client kuberne
 		return err
 	case details.ChecksError != "":
 		return errors.New("the checks did not run: " + details.ChecksError)
-	case slices.ContainsFunc(details.Checks, func(f diagnostics.Finding) bool { return f.Status == diagnostics.Failed }):
+	case len(details.Checks.With(diagnostics.Failed)) > 0:
 		return errFindings
 	}
 	return nil

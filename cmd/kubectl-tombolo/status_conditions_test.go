@@ -85,13 +85,13 @@ func TestStatusReportsAnOutdatedHostOnce(t *testing.T) {
 	node.Status.Conditions = append(node.Status.Conditions,
 		v1.NodeCondition{Type: diagnostics.ConditionHostOutdated, Status: v1.ConditionTrue, Message: cause},
 		v1.NodeCondition{Type: v1.NodeDiskPressure, Status: v1.ConditionTrue, Reason: pressure.ReasonPodsCannotStart})
-	a["/nodes/edge/proxy"+diagnostics.PathChecks] = map[string][]diagnostics.Finding{"findings": diagnostics.Check("versions").Fail(cause, "")}
+	a["/nodes/edge/proxy"+diagnostics.PathChecks] = map[string]diagnostics.Findings{"findings": diagnostics.Check("versions").Fail(cause, "")}
 
 	list := a.run(t).expect(0, "edge: the Node takes no new pods, because "+cause)
 	if strings.Count(list.stderr, "Warning") != 1 {
 		t.Errorf("the warnings are:\n%s", list.stderr)
 	}
-	details := a.run(t, "edge").expect(exitFindings, "FAILED versions "+cause, "skipped pod-ips the host is too old")
+	details := a.run(t, "edge", "--all").expect(exitFindings, "FAILED versions "+cause, "skipped pod-ips the host is too old")
 	if output := details.stdout + details.stderr; strings.Count(output, cause) != 1 {
 		t.Errorf("the output is:\n%s", output)
 	}

@@ -20,7 +20,7 @@ func TestStatusExplainsMissingMetricsAndSucceeds(t *testing.T) {
 	a[metrics] = forbidden("nodes")
 	a.run(t, "burst-0").expect(0, "WARNING metrics the cluster has no resource metrics API")
 	a[metricsAPI] = struct{}{}
-	a.run(t, "burst-0").expect(0, "skipped metrics you lack the permission")
+	a.run(t, "burst-0", "--all").expect(0, "skipped metrics you lack the permission")
 	a[metrics] = apierrors.NewServiceUnavailable("no endpoints")
 	a.run(t, "burst-0").expect(0, "no endpoints -> run: kubectl describe apiservice")
 	a[metrics] = nil

@@ -23,7 +23,7 @@ func TestStatusWarnsAboutASharedNFSClientIdentity(t *testing.T) {
 		t.Errorf("want one warning, got:\n%s", r.stderr)
 	}
 	a.run(t, "b").expect(0, "WARNING nfs b, a: the hosts have the same hostname", "give each its own hostname")
-	a.run(t, "c").expect(0, "ok nfs")
+	a.run(t, "c", "--all").expect(0, "ok nfs")
 	a["/nodes"] = forbidden("nodes")
-	a.run(t, "b").expect(0, "skipped nfs you lack the permission to list nodes")
+	a.run(t, "b", "--all").expect(0, "skipped nfs you lack the permission to list nodes")
 }

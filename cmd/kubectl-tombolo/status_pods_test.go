@@ -28,14 +28,14 @@ func TestStatusNamesThePodsThatAreNotReady(t *testing.T) {
 - {type: Warning, reason: FailedKillPod, message: unexpected end of JSON input, lastTimestamp: "2026-05-01T11:01:00Z"}
 - {type: Warning, reason: Unhealthy, lastTimestamp: "2026-05-01T11:02:00Z"}
 - {type: Normal, reason: Killing, lastTimestamp: "2026-05-01T11:03:00Z"}`)
-	a.run(t, "edge").expect(0,
+	a.run(t, "edge", "--all").expect(0,
 		"WARNING pods pod a/crash: CrashLoopBackOff: container app -> run: kubectl -n a describe pod crash",
 		"WARNING pods pod b/stuck: Terminating; last warning: FailedKillPod: unexpected end of JSON input",
 		"WARNING pods these pods have failed: a/hog (Evicted)",
 		"skipped pods the pods' Warning events may be missing: you lack the permission")
 
 	a["/pods"] = forbidden("pods")
-	a.run(t, "edge").expect(0, "a/crash (CrashLoopBackOff)", "skipped pods you lack the permission")
+	a.run(t, "edge", "--all").expect(0, "a/crash (CrashLoopBackOff)", "skipped pods you lack the permission")
 }
 
 func TestStatusNamesTheImageThatAPodWaitsFor(t *testing.T) {
@@ -78,7 +78,7 @@ func TestStatusSuggestsTheUndoForAPodThatCannotPull(t *testing.T) {
   status: {containerStatuses: [{name: app, state: {waiting: {reason: ErrImagePull}}}]}
 - metadata: {namespace: a, name: other-0, ownerReferences: [{apiVersion: example.com/v1, kind: StatefulSet, name: other, controller: true}]}
   status: {containerStatuses: [{name: app, state: {waiting: {reason: ErrImagePull}}}]}`)
-	a.run(t, "edge").expect(0,
+	a.run(t, "edge", "--all").expect(0,
 		"tag not found -> if the image is wrong, undo the rollout: kubectl rollout undo --namespace a statefulset/till",
 		"kubectl rollout undo --namespace a deployment/web ",
 		"-> run: kubectl -n a describe pod job-x", "-> run: kubectl -n a describe pod other-0")

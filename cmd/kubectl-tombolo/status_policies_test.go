@@ -57,7 +57,7 @@ func TestStatusNamesThePolicyKindThatItMayNotList(t *testing.T) {
 	a["/apis/cilium.io/v2/ciliumnetworkpolicies"] = forbidden("ciliumnetworkpolicies")
 	a["/apis/cilium.io/v2/ciliumclusterwidenetworkpolicies"] = oneObject
 	a["/apis/crd.projectcalico.org/v1/networkpolicies"] = forbidden("networkpolicies")
-	r := a.run(t, "edge").expect(0, "you lack the permission to list ciliumnetworkpolicies.cilium.io", "CiliumClusterwideNetworkPolicy")
+	r := a.run(t, "edge", "--all").expect(0, "you lack the permission to list ciliumnetworkpolicies.cilium.io", "CiliumClusterwideNetworkPolicy")
 	if strings.Contains(r.stdout+r.stderr, "calico") {
 		t.Errorf("the output names an API that the cluster lacks:\n%s%s", r.stdout, r.stderr)
 	}

@@ -26,11 +26,9 @@ func (p *process) printRows(table statusTable, rows []status.Row) error {
 }
 
 // printWarnings prints the warnings among the findings on stderr.
-func (p *process) printWarnings(findings []diagnostics.Finding) {
-	for _, f := range findings {
-		if f.Status == diagnostics.Warning {
-			fmt.Fprintln(p.stderr, redact.Line("Warning: "+f.Message+"; "+f.Remedy))
-		}
+func (p *process) printWarnings(findings diagnostics.Findings) {
+	for _, f := range findings.With(diagnostics.Warning) {
+		fmt.Fprintln(p.stderr, redact.Line("Warning: "+f.Text()))
 	}
 }
 
@@ -46,9 +44,8 @@ func congestionControlOf(r *status.Row) string {
 	return strings.Join(ends, ", ")
 }
 
-// printDetails prints the checks in the format of tombolo check. Their warnings and failures follow the logs, so that they
-// stay on the screen.
-func (p *process) printDetails(table statusTable, d status.Details) error {
+// printDetails prints the failures and warnings in the format of tombolo check. With all, the other checks and the logs follow.
+func (p *process) printDetails(table statusTable, d status.Details, all bool) error {
 	row := d.Row
 	row.Error = "" // the command's error reports it
 	if len(d.Checks) > 0 {
@@ -57,30 +54,46 @@ func (p *process) printDetails(table statusTable, d status.Details) error {
 	if err := p.printRows(table, []status.Row{row}); err != nil {
 		return err
 	}
+	findings := slices.Concat(d.Checks, d.ClusterChecks)
+	passed, skipped := findings.With(diagnostics.OK), findings.With(diagnostics.Skipped)
+	paragraphs := [][]string{
+		slices.Concat(findings.With(diagnostics.Failed).Lines(), findings.With(diagnostics.Warning).Lines()),
+		note("Link", d.LinkMessage),
+		note("Upgrade", d.UpgradeMessage),
+	}
+	if all {
+		paragraphs = append(paragraphs, note("Congestion control", congestionControlOf(&row)), slices.Concat(passed.Lines(), skipped.Lines()))
+	} else {
+		paragraphs = append(paragraphs, []string{fmt.Sprintf("%d ok, %d skipped; --all prints these checks and the host's logs", len(passed), len(skipped))})
+	}
+	if all && d.Error == "" {
+		paragraphs = append(paragraphs,
+			logParagraph("Host log", d.HostLog, d.HostLogError), logParagraph("containerd's journal", d.ContainerdLog, d.ContainerdLogError))
+	}
 	var lines []string
-	notes := [][2]string{{"Link: ", d.LinkMessage}, {"Congestion control: ", congestionControlOf(&row)}, {"Upgrade: ", d.UpgradeMessage}}
-	for _, note := range notes {
-		if note[1] != "" {
-			lines = append(lines, "", note[0]+note[1])
-		}
-	}
-	overview, problems := diagnostics.FormatFindings(slices.Concat(d.Checks, d.ClusterChecks))
-	var hostLog, journal []string
-	if d.Error == "" {
-		hostLog = logParagraph("Host log", d.HostLog, d.HostLogError)
-		journal = logParagraph("containerd's journal", d.ContainerdLog, d.ContainerdLogError)
-	}
-	for _, paragraph := range [][]string{overview, hostLog, journal, problems} {
+	for _, paragraph := range paragraphs {
 		if len(paragraph) > 0 {
 			lines = slices.Concat(lines, []string{""}, paragraph)
 		}
 	}
+	return p.printLines(lines)
+}
+
+// printLines prints text that comes from a node or a host.
+func (p *process) printLines(lines []string) error {
 	for _, line := range lines {
 		if _, err := fmt.Fprintln(p.stdout, redact.Line(line)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func note(title, text string) []string {
+	if text == "" {
+		return nil
+	}
+	return []string{title + ": " + text}
 }
 
 func logParagraph(title string, lines []string, problem string) []string {

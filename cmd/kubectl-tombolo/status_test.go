@@ -190,21 +190,21 @@ func TestStatusReportsASharedProblemOnce(t *testing.T) {
 func TestStatusOfOneNodeShowsChecksAndLog(t *testing.T) {
 	a := newFleetAPI()
 	const checks, log = "/nodes/burst-0/proxy" + diagnostics.PathChecks, "/nodes/burst-0/proxy" + diagnostics.PathHostLog
-	a[checks] = map[string][]diagnostics.Finding{"findings": {{Check: "disk", Status: "warning", Message: "nearly\x1b[0m full", Remedy: "free some space"}}}
+	a[checks] = map[string]diagnostics.Findings{"findings": {{Check: "disk", Status: "warning", Message: "nearly\x1b[0m full", Remedy: "free some space"}}}
 	a[log] = "oldest\n" + strings.Repeat("middle\n", printedLogLines) + "newest\x1b]0;title\a\n"
-	r := a.run(t, "node/burst-0").expect(0, "Upgrade: the host reverted", "WARNING disk nearly [0m full -> free some space", "Host log: middle", "newest ]0;title")
+	r := a.run(t, "node/burst-0", "--all").expect(0, "Upgrade: the host reverted", "WARNING disk nearly [0m full -> free some space", "Host log: middle", "newest ]0;title")
 	if strings.Contains(r.stdout, "oldest") {
 		t.Error("the text output has the whole log")
 	}
 	a.run(t, "burst-0", "-o", "json").expect(0, `"kind": "NodeStatus"`, `"hostLog": [ "oldest",`, `"remedy": "free some space"`)
 
-	a[checks] = map[string][]diagnostics.Finding{"findings": {{Check: "link", Status: "failed"}}}
+	a[checks] = map[string]diagnostics.Findings{"findings": {{Check: "link", Status: "failed"}}}
 	a[log] = plainError{http.StatusForbidden, "set allow.nodeLogs"}
-	a.run(t, "burst-0").expect(exitFindings, "FAILED link", "Host log: set allow.nodeLogs")
+	a.run(t, "burst-0", "--all").expect(exitFindings, "FAILED link", "Host log: set allow.nodeLogs")
 	a.run(t, "old").expect(exitFailure, "old - False Down", "the checks did not run: the node's process does not serve this request")
 }
 
-func TestStatusOfOneNodeFoldsPermissionsAndEndsWithFailures(t *testing.T) {
+func TestStatusOfOneNodeStartsWithFailuresAndHasTheRestOnRequest(t *testing.T) {
 	a := newFleetAPI()
 	a["/pods"] = v1.PodList{}
 	// Every release of the node responds with one finding per permission.
@@ -218,7 +218,14 @@ func TestStatusOfOneNodeFoldsPermissionsAndEndsWithFailures(t *testing.T) {
 	a[metricsAPI+"/nodes/burst-0"] = struct{}{}
 	a["/apis/apps/v1/daemonsets"] = forbidden("daemonsets")
 	a["/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"] = forbidden("validatingwebhookconfigurations")
-	const end = `
+	const faults = `
+FAILED   disk          the disk is full
+                       -> free some space
+WARNING  rights        u cannot list nodes
+
+Upgrade: the host reverted the binary
+`
+	const rest = `
 ok       rights        2 permission checks passed; -o json lists them
 ok       metrics       the resource metrics API has this node
 ok       pods          every pod on this node is ready or has succeeded
@@ -236,12 +243,11 @@ newest
 
 containerd's journal:
 started
-
-WARNING  rights        u cannot list nodes
-FAILED   disk          the disk is full
-                       -> free some space
 `
-	if r := a.run(t, "burst-0").expect(exitFindings); !strings.HasSuffix(r.stdout, end) {
+	if r := a.run(t, "burst-0").expect(exitFindings); !strings.HasSuffix(r.stdout, faults+"\n4 ok, 8 skipped; --all prints these checks and the host's logs\n") {
+		t.Errorf("got:\n%s", r.stdout)
+	}
+	if r := a.run(t, "burst-0", "--all").expect(exitFindings); !strings.HasSuffix(r.stdout, faults+rest) {
 		t.Errorf("got:\n%s", r.stdout)
 	}
 	a.run(t, "burst-0", "-o", "json").expect(exitFindings, `"checks": [ { "check": "disk",`, "u can get nodes", "u can list pods")
@@ -286,7 +292,7 @@ func TestStatusBundleOmitsCredentials(t *testing.T) {
 		{InvolvedObject: v1.ObjectReference{UID: pod.UID}, Message: "hook [hidden-hook] failed"},
 		{InvolvedObject: v1.ObjectReference{UID: "other"}, Message: "a hidden pod of another node"},
 	}}
-	a["/nodes/burst-0/proxy"+diagnostics.PathChecks] = map[string][]diagnostics.Finding{"findings": {{Check: "clock", Status: "ok"}}}
+	a["/nodes/burst-0/proxy"+diagnostics.PathChecks] = map[string]diagnostics.Findings{"findings": {{Check: "clock", Status: "ok"}}}
 	a["/nodes/burst-0/proxy"+diagnostics.PathHostLog] = `msg=Started with tombolo1.0a1b.hidden.more
 Authorization: Bearer hidden
 sent eyJhidden.hidden.hidden to https://user:hidden@proxy.example

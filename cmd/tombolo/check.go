@@ -236,10 +236,10 @@ func (o *checkOptions) configuredSources() []check.Source {
 
 // printReport writes the report as text. The summary precedes the warnings and failures, so that these stay on the screen.
 func printReport(w io.Writer, r *preflight.Report) error {
-	overview, problems := diagnostics.FormatFindings(r.Findings)
-	s := r.Summary
+	all, s := r.Findings, r.Summary
 	summary := fmt.Sprintf("%s: %d ok, %d warnings, %d failed, %d skipped", r.Target, s.OK, s.Warning, s.Failed, s.Skipped)
-	lines := slices.Concat(overview, []string{"", summary, ""}, problems)
+	lines := slices.Concat(all.With(diagnostics.OK).Lines(), all.With(diagnostics.Skipped).Lines(), []string{"", summary, ""},
+		all.With(diagnostics.Warning).Lines(), all.With(diagnostics.Failed).Lines())
 	_, err := fmt.Fprintln(w, strings.Trim(strings.Join(lines, "\n"), "\n"))
 	return err
 }

@@ -37,14 +37,14 @@ func (o *checkOptions) poolReport(ctx context.Context, p *process, report *prefl
 	others := slices.DeleteFunc(report.Findings, func(f diagnostics.Finding) bool {
 		return f.Check == diagnostics.CheckLink || f.Status == diagnostics.Skipped
 	})
-	report.Findings = slices.Concat(o.observePool(ctx, p), []diagnostics.Finding{link}, others)
+	report.Findings = slices.Concat(o.observePool(ctx, p), diagnostics.Findings{link}, others)
 	report.Summary = preflight.Summarize(report.Findings)
 	report.Target = "pool " + o.node.pool.name
 	return report
 }
 
 // observePool reports whether another host can join, and the state of this process's slot.
-func (o *checkOptions) observePool(ctx context.Context, p *process) []diagnostics.Finding {
+func (o *checkOptions) observePool(ctx context.Context, p *process) diagnostics.Findings {
 	var tokens []poolstore.Token
 	var slots []poolstore.Slot
 	store, err := (&tokenOptions{poolSecret: o.node.pool.secret, kubeconfig: o.node.kubeconfig}).openPool(p)
@@ -60,7 +60,7 @@ func (o *checkOptions) observePool(ctx context.Context, p *process) []diagnostic
 	return slices.Concat(evaluateCapacity(slots), evaluateTokens(len(valid)), evaluateSlot(slots, o.node.pool.slot))
 }
 
-func evaluateCapacity(slots []poolstore.Slot) []diagnostics.Finding {
+func evaluateCapacity(slots []poolstore.Slot) diagnostics.Findings {
 	claimed := len(poolstore.ClaimedSlots(slots))
 	message := fmt.Sprintf("%d of %d slots are claimed", claimed, len(slots))
 	if claimed == len(slots) {
@@ -69,7 +69,7 @@ func evaluateCapacity(slots []poolstore.Slot) []diagnostics.Finding {
 	return checkPoolName.OK(message)
 }
 
-func evaluateTokens(valid int) []diagnostics.Finding {
+func evaluateTokens(valid int) diagnostics.Findings {
 	message := fmt.Sprintf("valid join tokens: %d", valid)
 	if valid == 0 {
 		return checkPoolName.Warn(message, "run tombolo token create to let hosts join")
@@ -77,7 +77,7 @@ func evaluateTokens(valid int) []diagnostics.Finding {
 	return checkPoolName.OK(message)
 }
 
-func evaluateSlot(slots []poolstore.Slot, own int) []diagnostics.Finding {
+func evaluateSlot(slots []poolstore.Slot, own int) diagnostics.Findings {
 	name := fmt.Sprintf("slot %d", own)
 	switch i := slices.IndexFunc(slots, func(s poolstore.Slot) bool { return s.Index == own }); {
 	case i < 0:

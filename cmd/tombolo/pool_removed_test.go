@@ -83,7 +83,7 @@ func TestHostStatusExplainsARemoval(t *testing.T) {
 	log, _ := c.start(t.Context(), m.host("--connect", c.address)...)
 	log.await(t, "Connecting to the node")
 	c.revokeOnlyHost()
-	c.awaitHostStatus(m, "no longer node burst-0", "replaced by another machine", "kubectl tombolo add", "tombolo host uninstall")
+	c.awaitHostStatus(m, "no longer node burst-0", "removed or revoked", "kubectl tombolo add", "tombolo host uninstall")
 }
 
 func TestHostStatusExplainsARotationThatTheHostHasMissed(t *testing.T) {

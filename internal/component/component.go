@@ -124,6 +124,9 @@ type Network struct {
 	Starting func() error
 	// Report returns the state for kubectl tombolo status, or nil while that is unknown.
 	Report func() *diagnostics.Network
+	// Check runs the tests that need the running network, and Trace serves kubectl tombolo trace.
+	Check func(context.Context) diagnostics.Findings
+	Trace func(context.Context, *v1.Pod, diagnostics.TraceRequest) (diagnostics.Findings, error)
 }
 
 // Hooks are the callbacks that components add. None of them may block.

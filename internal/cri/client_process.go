@@ -19,6 +19,8 @@ type Process struct {
 	CgroupsPath string
 	// Image is the pause image of a sandbox.
 	Image string
+	// NetworkNamespace and ResolvConf are the paths of a sandbox's network namespace and resolv.conf.
+	NetworkNamespace, ResolvConf string
 }
 
 // ContainerProcess locates a container by the verbose info of its status.
@@ -32,7 +34,11 @@ func (c *Client) ContainerProcess(ctx context.Context, id string) (Process, erro
 func (c *Client) SandboxProcess(ctx context.Context, id string) (Process, error) {
 	req := &runtimeapi.PodSandboxStatusRequest{PodSandboxId: id, Verbose: true}
 	resp, err := Call(ctx, c, "podsandbox_status", DefaultTimeout, c.runtime.PodSandboxStatus, req)
-	return process(resp.GetStatus().GetLabels(), resp.GetInfo()), err
+	p := process(resp.GetStatus().GetLabels(), resp.GetInfo())
+	if resp.GetStatus().GetLinux().GetNamespaces().GetOptions().GetNetwork() == runtimeapi.NamespaceMode_NODE {
+		p.NetworkNamespace = "/proc/self/ns/net"
+	}
+	return p, err
 }
 
 func process(labels, verbose map[string]string) Process {
@@ -41,10 +47,23 @@ func process(labels, verbose map[string]string) Process {
 		Image       string `json:"image"`
 		RuntimeSpec struct {
 			Linux struct {
-				CgroupsPath string `json:"cgroupsPath"`
+				CgroupsPath string                        `json:"cgroupsPath"`
+				Namespaces  []struct{ Type, Path string } `json:"namespaces"`
 			} `json:"linux"`
+			Mounts []struct{ Source, Destination string } `json:"mounts"`
 		} `json:"runtimeSpec"`
 	}
 	_ = json.Unmarshal([]byte(verbose["info"]), &info) // CRI does not define the format of verbose info
-	return Process{Node: labels[LabelNode], PID: info.PID, CgroupsPath: info.RuntimeSpec.Linux.CgroupsPath, Image: info.Image}
+	p := Process{Node: labels[LabelNode], PID: info.PID, CgroupsPath: info.RuntimeSpec.Linux.CgroupsPath, Image: info.Image}
+	for _, namespace := range info.RuntimeSpec.Linux.Namespaces {
+		if namespace.Type == "network" {
+			p.NetworkNamespace = namespace.Path
+		}
+	}
+	for _, mount := range info.RuntimeSpec.Mounts {
+		if mount.Destination == "/etc/resolv.conf" {
+			p.ResolvConf = mount.Source
+		}
+	}
+	return p
 }

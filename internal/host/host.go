@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/host/gpu"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
 
 // ErrStopping is the cancellation cause of a context when the process shuts down. In-flight runtime calls continue where possible.
@@ -74,6 +75,8 @@ type Facts struct {
 	PodLogsDir string
 	// Version is the version of the host process.
 	Version string
+	// Line is the host's end of the link's main connection, or nil.
+	Line *liveness.Line
 }
 
 // Values of Filesystem.Purpose, named as in the kubelet.

@@ -83,27 +83,3 @@ func TestEachFormatBelongsToAValue(t *testing.T) {
 		}
 	}
 }
-
-func TestNotesWarnOfMoreHostsThanTheDefaultPodPoolHolds(t *testing.T) {
-	needHelm(t)
-	const (
-		twoPools = "pools[0].size=200,pools[1].name=more,pools[1].size=56"
-		node     = ",nodes[0].name=edge,nodes[0].link=tls://a:1,nodes[0].tls.existingSecret=s"
-	)
-	for values, want := range map[string]bool{
-		"pools[0].size=300": true,
-		twoPools:            false,
-		twoPools + node:     true,
-		"pools[0].size=300,cluster.podPool={fd00:1::/48,10.251.0.0/16}": true,
-		"pools[0].size=300,cluster.podPool={10.250.0.0/15}":             false,
-	} {
-		r := release("", "pools[0].name=burst", values)
-		out, err := Helm(t.Context(), append([]string{"install", "--dry-run=client"}, r.Args()...)...)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := strings.Contains(out, "set cluster.podPool to a larger CIDR"); got != want {
-			t.Errorf("%s: the notes warn of the pod pool: %t, want %t", values, got, want)
-		}
-	}
-}

@@ -4,7 +4,6 @@
 package chart
 
 import (
-	"slices"
 	"strings"
 	"testing"
 )
@@ -22,30 +21,17 @@ func TestNotesNameTheGatewaysRequirementOnOpenShift(t *testing.T) {
 	}
 }
 
-func TestNotesNameTheRemediesOfPlatforms(t *testing.T) {
+func TestNotesNameTheTimeoutOfGKEsGateway(t *testing.T) {
 	needHelm(t)
-	const (
-		policy   = "GCPBackendPolicy with timeoutSec"
-		scaleUps = "autoscaler#10274"
-		route    = "pools[0].httpRoute.host=a.example.com,pools[0].httpRoute.parentRefs[0].name=g"
-	)
-	for values, want := range map[string][]string{
-		"platform=eks," + route: nil,
-		"platform=gke":          {scaleUps},
-		"platform=gke," + route: {scaleUps, policy},
-	} {
+	const route = "pools[0].httpRoute.host=a.example.com,pools[0].httpRoute.parentRefs[0].name=g"
+	for values, want := range map[string]bool{"platform=eks," + route: false, "platform=gke": false, "platform=gke," + route: true} {
 		r := release("", "pools[0].name=burst,pools[0].size=1", values)
 		out, err := Helm(t.Context(), append([]string{"install", "--dry-run=client"}, r.Args()...)...)
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, notes, _ := strings.Cut(out, "NOTES:\n")
-		named := 0
-		for _, remedy := range []string{policy, scaleUps} {
-			named += strings.Count(notes, remedy)
-		}
-		if named != len(want) || slices.ContainsFunc(want, func(remedy string) bool { return !strings.Contains(notes, remedy) }) {
-			t.Errorf("%s: want only the remedies %q in:\n%s", values, want, notes)
+		if got := strings.Contains(out, "GCPBackendPolicy with timeoutSec"); got != want {
+			t.Errorf("%s: the notes name the GCPBackendPolicy: %t, want %t", values, got, want)
 		}
 	}
 }

@@ -80,7 +80,7 @@ func Run() map[Key]string {
 		{edge, "kubectl tombolo status -o wide -L location"}:                                 siteLife,
 		{edge, "kubectl label node edge-1 location=paris"}:                                   siteLife,
 		{edge, "kubectl tombolo status -l location=berlin"}:                                  siteLife,
-		{edge, "kubectl tombolo status edge-0"}:                                              siteLife,
+		{edge, "kubectl tombolo status edge-0 --all"}:                                        siteLife,
 		{edge, "kubectl tombolo add admin@192.0.2.11 --replace edge-0"}:                      siteLife,
 		{edge, "kubectl tombolo token create --replace edge-0 --validity 720h"}:              siteLife,
 		{edge, "helm uninstall shop-paris"}:                                                  siteLife,
@@ -211,6 +211,9 @@ func NotRun() map[Key]string {
 		{platforms, published + ` --set gateway.namespace=kube-system \`}: "it needs Talos; TestTalosAdmitsTheGatewayOfItsCommand uses its flags",
 
 		{platforms, "kubectl taint nodes -l tombolo.dev/virtual-node node.cilium.io/agent-not-ready-"}: "it needs Cilium; TestBesideCilium runs it",
+
+		{"docs/troubleshooting.md", "kubectl tombolo trace web db:5432"}: "it needs the reader's pods; TestIncidents traces its own",
+		{"docs/upgrade.md", "kubectl tombolo wait"}:                      "TestHelmUpgradesHosts runs it for its own Helm release",
 
 		{"docs/network.md", "kubectl tombolo status burst-0"}: "it needs the reader's node",
 

@@ -33,7 +33,7 @@ func TestRepair(t *testing.T) {
 	e.awaitCondition(v1.NodeReady, v1.ConditionFalse, "container runtime is down")
 	e.requirePlugin(false, `Job for containerd.service failed`, "restart", nodeName)
 	const journal = `containerd's journal:\n(.+\n)*.*containerd\[\d+\]: .*TOML`
-	e.requirePlugin(false, journal+`(?s:.*)FAILED +runtime .*\n.*kubectl tombolo restart `+nodeName, "status", nodeName)
+	e.requirePlugin(false, `FAILED +runtime .*\n.*kubectl tombolo restart `+nodeName+`(?s:.*)`+journal, "status", nodeName, "--all")
 	e.runOnMachine("systemctl stop containerd && cp /root/config.toml /etc/containerd")
 	e.requirePlugin(true, "containerd restarted", "restart", nodeName)
 	e.awaitNodeReady()
@@ -45,7 +45,7 @@ func TestRepair(t *testing.T) {
 	e.awaitOutput("journalctl --unit tombolo-host | grep -c 'Offline engine took over'", "1")
 	e.runNode(append(e.node.command, flags...)...)
 	e.awaitCondition(v1.NodeReady, v1.ConditionFalse, "container runtime is down")
-	e.requirePlugin(false, `containerd's journal:\n.*containerd(?s:.*)FAILED +runtime`, "status", nodeName)
+	e.requirePlugin(false, `FAILED +runtime(?s:.*)containerd's journal:\n.*containerd`, "status", nodeName, "--all")
 	e.requirePlugin(true, "containerd restarted", "restart", nodeName)
 	e.awaitNodeReady()
 	e.requireSame(pod)

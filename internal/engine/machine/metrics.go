@@ -25,6 +25,26 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	}
 }
 
+// lineCollector exports the host's measurements of the link while that is up.
+func (m *Monitor) lineCollector() prometheus.Collector {
+	roundTrip := prometheus.NewDesc("tombolo_host_round_trip_seconds",
+		"Smoothed round trip of the link's main connection, as the host's kernel measures it.", nil, nil)
+	minimum := prometheus.NewDesc("tombolo_host_min_round_trip_seconds",
+		"Shortest round trip of the link's main connection in the last 5 minutes.", nil, nil)
+	retransmissions := prometheus.NewDesc("tombolo_host_retransmissions_total",
+		"Number of TCP segments that the host has retransmitted on the link's main connection.", nil, nil)
+	return prometheus.CollectorFunc(func(out chan<- prometheus.Metric) {
+		s := m.State()
+		if s.Link != nil || s.Facts == nil || s.Facts.Line == nil {
+			return
+		}
+		line := s.Facts.Line
+		out <- prometheus.MustNewConstMetric(roundTrip, prometheus.GaugeValue, line.RoundTrip.Seconds())
+		out <- prometheus.MustNewConstMetric(minimum, prometheus.GaugeValue, line.RecentMinimum.Seconds())
+		out <- prometheus.MustNewConstMetric(retransmissions, prometheus.CounterValue, float64(line.Retransmissions))
+	})
+}
+
 func (m *metrics) observe(s State) {
 	m.hostUp.Set(up(s.Facts != nil && s.Link == nil))
 	m.runtimeUp.Set(up(s.Runtime != nil && s.Link == nil && s.RuntimeDown == nil))

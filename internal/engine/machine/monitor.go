@@ -97,7 +97,7 @@ var _ lifecycle.Machine = (*Monitor)(nil)
 
 // New returns a Monitor that starts polling when Run is called.
 func New(o Options) *Monitor {
-	return &Monitor{
+	m := &Monitor{
 		opts:        o,
 		metrics:     newMetrics(o.Registerer),
 		changes:     make(chan struct{}, 1),
@@ -112,6 +112,10 @@ func New(o Options) *Monitor {
 		offset:      offsetState{lostAt: o.Clock.Now()},
 		polled:      make(chan struct{}),
 	}
+	if o.Registerer != nil {
+		o.Registerer.MustRegister(m.lineCollector())
+	}
+	return m
 }
 
 // State returns the latest state of the host.

@@ -89,13 +89,3 @@ func Fault(node *v1.Node, kind v1.NodeConditionType) string {
 	}
 	return ""
 }
-
-// RaspberryPiRemedy enables the memory cgroup controller. Since Bookworm, Raspberry Pi OS ignores /boot/cmdline.txt.
-const RaspberryPiRemedy = "on a Raspberry Pi, append cgroup_enable=memory cgroup_memory=1 to the line in /boot/firmware/cmdline.txt, and reboot"
-
-// EnableControllers is the remedy for missing cgroup controllers.
-const EnableControllers = "enable them on the kernel's command line; " + RaspberryPiRemedy
-
-// EnableCRI is the remedy for a containerd that responds, but does not serve CRI.
-const EnableCRI = "remove cri from disabled_plugins in containerd's config.toml on the host, or correct why the plugin failed, which " +
-	"containerd logs: usually the overlay snapshotter is unavailable, or fs.inotify.max_user_instances is too low; then restart containerd"

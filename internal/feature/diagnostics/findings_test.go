@@ -10,47 +10,34 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestFormatFindings(t *testing.T) {
+func TestLinesFoldTheGrantedPermissions(t *testing.T) {
 	granted := Finding{Check: "rights", Status: "ok", Message: "u can get nodes"}
 	for name, tc := range map[string]struct {
-		findings           []Finding
-		overview, problems []string
+		findings Findings
+		want     []string
 	}{
 		"no findings":            {},
-		"one granted permission": {findings: []Finding{granted}, overview: []string{"ok       rights        u can get nodes"}},
+		"one granted permission": {Findings{granted}, []string{"ok       rights        u can get nodes"}},
 		"every status": {
-			findings: []Finding{
+			Findings{
 				{Check: "link", Status: "failed", Message: "first\nsecond", Remedy: "start the host"},
 				{Check: "clock", Status: "skipped", Message: "the host is unreachable"},
-				{Check: "api", Status: "ok", Message: "authenticated as u"},
-				granted,
-				{Check: "rights", Status: "failed", Message: "u cannot list pods", Remedy: "grant it"},
 				granted,
 				{Check: "rights", Status: "warning", Message: "u cannot list nodes"},
-				{Check: "platform", Status: "ok", Message: "kind"},
-				{Check: "future", Status: "new", Message: "from a later release"},
 				granted,
 			},
-			overview: []string{
-				"ok       api           authenticated as u",
-				"ok       rights        3 permission checks passed; -o json lists them",
-				"ok       platform      kind",
-				"skipped  clock         the host is unreachable",
-				"new      future        from a later release",
-			},
-			problems: []string{
-				"WARNING  rights        u cannot list nodes",
+			[]string{
 				"FAILED   link          first; second",
 				"                       -> start the host",
-				"FAILED   rights        u cannot list pods",
-				"                       -> grant it",
+				"skipped  clock         the host is unreachable",
+				"ok       rights        2 permission checks passed; -o json lists them",
+				"WARNING  rights        u cannot list nodes",
 			},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			before := slices.Clone(tc.findings)
-			overview, problems := FormatFindings(tc.findings)
-			if d := cmp.Diff(tc.overview, overview) + cmp.Diff(tc.problems, problems); d != "" {
+			if d := cmp.Diff(tc.want, tc.findings.Lines()); d != "" {
 				t.Errorf("(-want +got):\n%s", d)
 			}
 			if !slices.Equal(before, tc.findings) {

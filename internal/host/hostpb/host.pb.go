@@ -447,7 +447,9 @@ type FactsResponse struct {
 	// Serial number from the firmware, if available.
 	SerialNumber string `protobuf:"bytes,34,opt,name=serial_number,json=serialNumber,proto3" json:"serial_number,omitempty"`
 	// What the machine has for NVIDIA's GPUs: NoDriver, NoToolkit, NoCDI or Ready. It is empty without such a GPU.
-	Gpu           string `protobuf:"bytes,35,opt,name=gpu,proto3" json:"gpu,omitempty"`
+	Gpu string `protobuf:"bytes,35,opt,name=gpu,proto3" json:"gpu,omitempty"`
+	// The TCP connection of this call. It is unset if the host does not have its socket, as with ssh://.
+	Line          *Line `protobuf:"bytes,36,opt,name=line,proto3" json:"line,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -727,6 +729,95 @@ func (x *FactsResponse) GetGpu() string {
 	return ""
 }
 
+func (x *FactsResponse) GetLine() *Line {
+	if x != nil {
+		return x.Line
+	}
+	return nil
+}
+
+// Line is what the host's kernel has measured on a connection. Its values rarely change, so they cost an idle link nothing.
+type Line struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The smoothed round trip.
+	RoundTrip *durationpb.Duration `protobuf:"bytes,1,opt,name=round_trip,json=roundTrip,proto3" json:"round_trip,omitempty"`
+	// The shortest round trip of the last five minutes.
+	RecentMinimum *durationpb.Duration `protobuf:"bytes,2,opt,name=recent_minimum,json=recentMinimum,proto3" json:"recent_minimum,omitempty"`
+	// The shortest round trip since the start.
+	Minimum *durationpb.Duration `protobuf:"bytes,3,opt,name=minimum,proto3" json:"minimum,omitempty"`
+	// The number of retransmitted segments.
+	Retransmissions uint32 `protobuf:"varint,4,opt,name=retransmissions,proto3" json:"retransmissions,omitempty"`
+	// The percentage of the recent segments that were retransmissions.
+	LossPercent   uint32 `protobuf:"varint,5,opt,name=loss_percent,json=lossPercent,proto3" json:"loss_percent,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Line) Reset() {
+	*x = Line{}
+	mi := &file_host_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Line) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Line) ProtoMessage() {}
+
+func (x *Line) ProtoReflect() protoreflect.Message {
+	mi := &file_host_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Line.ProtoReflect.Descriptor instead.
+func (*Line) Descriptor() ([]byte, []int) {
+	return file_host_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Line) GetRoundTrip() *durationpb.Duration {
+	if x != nil {
+		return x.RoundTrip
+	}
+	return nil
+}
+
+func (x *Line) GetRecentMinimum() *durationpb.Duration {
+	if x != nil {
+		return x.RecentMinimum
+	}
+	return nil
+}
+
+func (x *Line) GetMinimum() *durationpb.Duration {
+	if x != nil {
+		return x.Minimum
+	}
+	return nil
+}
+
+func (x *Line) GetRetransmissions() uint32 {
+	if x != nil {
+		return x.Retransmissions
+	}
+	return 0
+}
+
+func (x *Line) GetLossPercent() uint32 {
+	if x != nil {
+		return x.LossPercent
+	}
+	return 0
+}
+
 // OOMKill is a process that the kernel killed because the machine was out of memory.
 type OOMKill struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -742,7 +833,7 @@ type OOMKill struct {
 
 func (x *OOMKill) Reset() {
 	*x = OOMKill{}
-	mi := &file_host_proto_msgTypes[4]
+	mi := &file_host_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -754,7 +845,7 @@ func (x *OOMKill) String() string {
 func (*OOMKill) ProtoMessage() {}
 
 func (x *OOMKill) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[4]
+	mi := &file_host_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -767,7 +858,7 @@ func (x *OOMKill) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OOMKill.ProtoReflect.Descriptor instead.
 func (*OOMKill) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{4}
+	return file_host_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *OOMKill) GetSequence() uint64 {
@@ -804,7 +895,7 @@ type HugePages struct {
 
 func (x *HugePages) Reset() {
 	*x = HugePages{}
-	mi := &file_host_proto_msgTypes[5]
+	mi := &file_host_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -816,7 +907,7 @@ func (x *HugePages) String() string {
 func (*HugePages) ProtoMessage() {}
 
 func (x *HugePages) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[5]
+	mi := &file_host_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -829,7 +920,7 @@ func (x *HugePages) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HugePages.ProtoReflect.Descriptor instead.
 func (*HugePages) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{5}
+	return file_host_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *HugePages) GetPageBytes() uint64 {
@@ -867,7 +958,7 @@ type Filesystem struct {
 
 func (x *Filesystem) Reset() {
 	*x = Filesystem{}
-	mi := &file_host_proto_msgTypes[6]
+	mi := &file_host_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -879,7 +970,7 @@ func (x *Filesystem) String() string {
 func (*Filesystem) ProtoMessage() {}
 
 func (x *Filesystem) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[6]
+	mi := &file_host_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -892,7 +983,7 @@ func (x *Filesystem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Filesystem.ProtoReflect.Descriptor instead.
 func (*Filesystem) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{6}
+	return file_host_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Filesystem) GetPurpose() string {
@@ -952,7 +1043,7 @@ type Pod struct {
 
 func (x *Pod) Reset() {
 	*x = Pod{}
-	mi := &file_host_proto_msgTypes[7]
+	mi := &file_host_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -964,7 +1055,7 @@ func (x *Pod) String() string {
 func (*Pod) ProtoMessage() {}
 
 func (x *Pod) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[7]
+	mi := &file_host_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -977,7 +1068,7 @@ func (x *Pod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pod.ProtoReflect.Descriptor instead.
 func (*Pod) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{7}
+	return file_host_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Pod) GetUid() string {
@@ -1014,7 +1105,7 @@ type EnsurePodRequest struct {
 
 func (x *EnsurePodRequest) Reset() {
 	*x = EnsurePodRequest{}
-	mi := &file_host_proto_msgTypes[8]
+	mi := &file_host_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1026,7 +1117,7 @@ func (x *EnsurePodRequest) String() string {
 func (*EnsurePodRequest) ProtoMessage() {}
 
 func (x *EnsurePodRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[8]
+	mi := &file_host_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1039,7 +1130,7 @@ func (x *EnsurePodRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnsurePodRequest.ProtoReflect.Descriptor instead.
 func (*EnsurePodRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{8}
+	return file_host_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *EnsurePodRequest) GetPod() *Pod {
@@ -1065,7 +1156,7 @@ type EnsurePodResponse struct {
 
 func (x *EnsurePodResponse) Reset() {
 	*x = EnsurePodResponse{}
-	mi := &file_host_proto_msgTypes[9]
+	mi := &file_host_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1077,7 +1168,7 @@ func (x *EnsurePodResponse) String() string {
 func (*EnsurePodResponse) ProtoMessage() {}
 
 func (x *EnsurePodResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[9]
+	mi := &file_host_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1090,7 +1181,7 @@ func (x *EnsurePodResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnsurePodResponse.ProtoReflect.Descriptor instead.
 func (*EnsurePodResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{9}
+	return file_host_proto_rawDescGZIP(), []int{10}
 }
 
 // EnsureVolumeRequest describes one volume of a pod.
@@ -1115,7 +1206,7 @@ type EnsureVolumeRequest struct {
 
 func (x *EnsureVolumeRequest) Reset() {
 	*x = EnsureVolumeRequest{}
-	mi := &file_host_proto_msgTypes[10]
+	mi := &file_host_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1127,7 +1218,7 @@ func (x *EnsureVolumeRequest) String() string {
 func (*EnsureVolumeRequest) ProtoMessage() {}
 
 func (x *EnsureVolumeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[10]
+	mi := &file_host_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1140,7 +1231,7 @@ func (x *EnsureVolumeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnsureVolumeRequest.ProtoReflect.Descriptor instead.
 func (*EnsureVolumeRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{10}
+	return file_host_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *EnsureVolumeRequest) GetUid() string {
@@ -1251,7 +1342,7 @@ type EmptyDirSource struct {
 
 func (x *EmptyDirSource) Reset() {
 	*x = EmptyDirSource{}
-	mi := &file_host_proto_msgTypes[11]
+	mi := &file_host_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1263,7 +1354,7 @@ func (x *EmptyDirSource) String() string {
 func (*EmptyDirSource) ProtoMessage() {}
 
 func (x *EmptyDirSource) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[11]
+	mi := &file_host_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1276,7 +1367,7 @@ func (x *EmptyDirSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EmptyDirSource.ProtoReflect.Descriptor instead.
 func (*EmptyDirSource) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{11}
+	return file_host_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *EmptyDirSource) GetMemory() bool {
@@ -1327,7 +1418,7 @@ type HostPathSource struct {
 
 func (x *HostPathSource) Reset() {
 	*x = HostPathSource{}
-	mi := &file_host_proto_msgTypes[12]
+	mi := &file_host_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1339,7 +1430,7 @@ func (x *HostPathSource) String() string {
 func (*HostPathSource) ProtoMessage() {}
 
 func (x *HostPathSource) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[12]
+	mi := &file_host_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1352,7 +1443,7 @@ func (x *HostPathSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostPathSource.ProtoReflect.Descriptor instead.
 func (*HostPathSource) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{12}
+	return file_host_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *HostPathSource) GetPath() string {
@@ -1392,7 +1483,7 @@ type LocalSource struct {
 
 func (x *LocalSource) Reset() {
 	*x = LocalSource{}
-	mi := &file_host_proto_msgTypes[13]
+	mi := &file_host_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1404,7 +1495,7 @@ func (x *LocalSource) String() string {
 func (*LocalSource) ProtoMessage() {}
 
 func (x *LocalSource) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[13]
+	mi := &file_host_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1417,7 +1508,7 @@ func (x *LocalSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LocalSource.ProtoReflect.Descriptor instead.
 func (*LocalSource) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{13}
+	return file_host_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *LocalSource) GetPath() string {
@@ -1484,7 +1575,7 @@ type EnsureVolumeResponse struct {
 
 func (x *EnsureVolumeResponse) Reset() {
 	*x = EnsureVolumeResponse{}
-	mi := &file_host_proto_msgTypes[14]
+	mi := &file_host_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1496,7 +1587,7 @@ func (x *EnsureVolumeResponse) String() string {
 func (*EnsureVolumeResponse) ProtoMessage() {}
 
 func (x *EnsureVolumeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[14]
+	mi := &file_host_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1509,7 +1600,7 @@ func (x *EnsureVolumeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnsureVolumeResponse.ProtoReflect.Descriptor instead.
 func (*EnsureVolumeResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{14}
+	return file_host_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *EnsureVolumeResponse) GetPath() string {
@@ -1556,7 +1647,7 @@ type WriteFilesRequest struct {
 
 func (x *WriteFilesRequest) Reset() {
 	*x = WriteFilesRequest{}
-	mi := &file_host_proto_msgTypes[15]
+	mi := &file_host_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1568,7 +1659,7 @@ func (x *WriteFilesRequest) String() string {
 func (*WriteFilesRequest) ProtoMessage() {}
 
 func (x *WriteFilesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[15]
+	mi := &file_host_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1581,7 +1672,7 @@ func (x *WriteFilesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteFilesRequest.ProtoReflect.Descriptor instead.
 func (*WriteFilesRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{15}
+	return file_host_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *WriteFilesRequest) GetUid() string {
@@ -1650,7 +1741,7 @@ type VolumeFile struct {
 
 func (x *VolumeFile) Reset() {
 	*x = VolumeFile{}
-	mi := &file_host_proto_msgTypes[16]
+	mi := &file_host_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1662,7 +1753,7 @@ func (x *VolumeFile) String() string {
 func (*VolumeFile) ProtoMessage() {}
 
 func (x *VolumeFile) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[16]
+	mi := &file_host_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1675,7 +1766,7 @@ func (x *VolumeFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VolumeFile.ProtoReflect.Descriptor instead.
 func (*VolumeFile) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{16}
+	return file_host_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *VolumeFile) GetPath() string {
@@ -1717,7 +1808,7 @@ type WriteFilesResponse struct {
 
 func (x *WriteFilesResponse) Reset() {
 	*x = WriteFilesResponse{}
-	mi := &file_host_proto_msgTypes[17]
+	mi := &file_host_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1729,7 +1820,7 @@ func (x *WriteFilesResponse) String() string {
 func (*WriteFilesResponse) ProtoMessage() {}
 
 func (x *WriteFilesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[17]
+	mi := &file_host_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1742,7 +1833,7 @@ func (x *WriteFilesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteFilesResponse.ProtoReflect.Descriptor instead.
 func (*WriteFilesResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{17}
+	return file_host_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *WriteFilesResponse) GetPath() string {
@@ -1775,7 +1866,7 @@ type EnsureSubPathRequest struct {
 
 func (x *EnsureSubPathRequest) Reset() {
 	*x = EnsureSubPathRequest{}
-	mi := &file_host_proto_msgTypes[18]
+	mi := &file_host_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1787,7 +1878,7 @@ func (x *EnsureSubPathRequest) String() string {
 func (*EnsureSubPathRequest) ProtoMessage() {}
 
 func (x *EnsureSubPathRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[18]
+	mi := &file_host_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1800,7 +1891,7 @@ func (x *EnsureSubPathRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnsureSubPathRequest.ProtoReflect.Descriptor instead.
 func (*EnsureSubPathRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{18}
+	return file_host_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *EnsureSubPathRequest) GetUid() string {
@@ -1863,7 +1954,7 @@ type EnsureSubPathResponse struct {
 
 func (x *EnsureSubPathResponse) Reset() {
 	*x = EnsureSubPathResponse{}
-	mi := &file_host_proto_msgTypes[19]
+	mi := &file_host_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1875,7 +1966,7 @@ func (x *EnsureSubPathResponse) String() string {
 func (*EnsureSubPathResponse) ProtoMessage() {}
 
 func (x *EnsureSubPathResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[19]
+	mi := &file_host_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1888,7 +1979,7 @@ func (x *EnsureSubPathResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnsureSubPathResponse.ProtoReflect.Descriptor instead.
 func (*EnsureSubPathResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{19}
+	return file_host_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *EnsureSubPathResponse) GetPath() string {
@@ -1915,7 +2006,7 @@ type ReadVolumeFileRequest struct {
 
 func (x *ReadVolumeFileRequest) Reset() {
 	*x = ReadVolumeFileRequest{}
-	mi := &file_host_proto_msgTypes[20]
+	mi := &file_host_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1927,7 +2018,7 @@ func (x *ReadVolumeFileRequest) String() string {
 func (*ReadVolumeFileRequest) ProtoMessage() {}
 
 func (x *ReadVolumeFileRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[20]
+	mi := &file_host_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1940,7 +2031,7 @@ func (x *ReadVolumeFileRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadVolumeFileRequest.ProtoReflect.Descriptor instead.
 func (*ReadVolumeFileRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{20}
+	return file_host_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ReadVolumeFileRequest) GetUid() string {
@@ -1982,7 +2073,7 @@ type ReadVolumeFileResponse struct {
 
 func (x *ReadVolumeFileResponse) Reset() {
 	*x = ReadVolumeFileResponse{}
-	mi := &file_host_proto_msgTypes[21]
+	mi := &file_host_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1994,7 +2085,7 @@ func (x *ReadVolumeFileResponse) String() string {
 func (*ReadVolumeFileResponse) ProtoMessage() {}
 
 func (x *ReadVolumeFileResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[21]
+	mi := &file_host_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2007,7 +2098,7 @@ func (x *ReadVolumeFileResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadVolumeFileResponse.ProtoReflect.Descriptor instead.
 func (*ReadVolumeFileResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{21}
+	return file_host_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ReadVolumeFileResponse) GetData() []byte {
@@ -2032,7 +2123,7 @@ type EnsureTerminationLogRequest struct {
 
 func (x *EnsureTerminationLogRequest) Reset() {
 	*x = EnsureTerminationLogRequest{}
-	mi := &file_host_proto_msgTypes[22]
+	mi := &file_host_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2044,7 +2135,7 @@ func (x *EnsureTerminationLogRequest) String() string {
 func (*EnsureTerminationLogRequest) ProtoMessage() {}
 
 func (x *EnsureTerminationLogRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[22]
+	mi := &file_host_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2057,7 +2148,7 @@ func (x *EnsureTerminationLogRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnsureTerminationLogRequest.ProtoReflect.Descriptor instead.
 func (*EnsureTerminationLogRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{22}
+	return file_host_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *EnsureTerminationLogRequest) GetUid() string {
@@ -2092,7 +2183,7 @@ type EnsureTerminationLogResponse struct {
 
 func (x *EnsureTerminationLogResponse) Reset() {
 	*x = EnsureTerminationLogResponse{}
-	mi := &file_host_proto_msgTypes[23]
+	mi := &file_host_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2104,7 +2195,7 @@ func (x *EnsureTerminationLogResponse) String() string {
 func (*EnsureTerminationLogResponse) ProtoMessage() {}
 
 func (x *EnsureTerminationLogResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[23]
+	mi := &file_host_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2117,7 +2208,7 @@ func (x *EnsureTerminationLogResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnsureTerminationLogResponse.ProtoReflect.Descriptor instead.
 func (*EnsureTerminationLogResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{23}
+	return file_host_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *EnsureTerminationLogResponse) GetPath() string {
@@ -2150,7 +2241,7 @@ type EnsurePodCgroupRequest struct {
 
 func (x *EnsurePodCgroupRequest) Reset() {
 	*x = EnsurePodCgroupRequest{}
-	mi := &file_host_proto_msgTypes[24]
+	mi := &file_host_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2162,7 +2253,7 @@ func (x *EnsurePodCgroupRequest) String() string {
 func (*EnsurePodCgroupRequest) ProtoMessage() {}
 
 func (x *EnsurePodCgroupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[24]
+	mi := &file_host_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2175,7 +2266,7 @@ func (x *EnsurePodCgroupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnsurePodCgroupRequest.ProtoReflect.Descriptor instead.
 func (*EnsurePodCgroupRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{24}
+	return file_host_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *EnsurePodCgroupRequest) GetUid() string {
@@ -2240,7 +2331,7 @@ type HugePageLimit struct {
 
 func (x *HugePageLimit) Reset() {
 	*x = HugePageLimit{}
-	mi := &file_host_proto_msgTypes[25]
+	mi := &file_host_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2252,7 +2343,7 @@ func (x *HugePageLimit) String() string {
 func (*HugePageLimit) ProtoMessage() {}
 
 func (x *HugePageLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[25]
+	mi := &file_host_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2265,7 +2356,7 @@ func (x *HugePageLimit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HugePageLimit.ProtoReflect.Descriptor instead.
 func (*HugePageLimit) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{25}
+	return file_host_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *HugePageLimit) GetPageBytes() int64 {
@@ -2293,7 +2384,7 @@ type EnsurePodCgroupResponse struct {
 
 func (x *EnsurePodCgroupResponse) Reset() {
 	*x = EnsurePodCgroupResponse{}
-	mi := &file_host_proto_msgTypes[26]
+	mi := &file_host_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2305,7 +2396,7 @@ func (x *EnsurePodCgroupResponse) String() string {
 func (*EnsurePodCgroupResponse) ProtoMessage() {}
 
 func (x *EnsurePodCgroupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[26]
+	mi := &file_host_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2318,7 +2409,7 @@ func (x *EnsurePodCgroupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnsurePodCgroupResponse.ProtoReflect.Descriptor instead.
 func (*EnsurePodCgroupResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{26}
+	return file_host_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *EnsurePodCgroupResponse) GetParent() string {
@@ -2339,7 +2430,7 @@ type SetCgroupTiersRequest struct {
 
 func (x *SetCgroupTiersRequest) Reset() {
 	*x = SetCgroupTiersRequest{}
-	mi := &file_host_proto_msgTypes[27]
+	mi := &file_host_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2351,7 +2442,7 @@ func (x *SetCgroupTiersRequest) String() string {
 func (*SetCgroupTiersRequest) ProtoMessage() {}
 
 func (x *SetCgroupTiersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[27]
+	mi := &file_host_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2364,7 +2455,7 @@ func (x *SetCgroupTiersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetCgroupTiersRequest.ProtoReflect.Descriptor instead.
 func (*SetCgroupTiersRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{27}
+	return file_host_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SetCgroupTiersRequest) GetBurstableCpuShares() int64 {
@@ -2383,7 +2474,7 @@ type SetCgroupTiersResponse struct {
 
 func (x *SetCgroupTiersResponse) Reset() {
 	*x = SetCgroupTiersResponse{}
-	mi := &file_host_proto_msgTypes[28]
+	mi := &file_host_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2395,7 +2486,7 @@ func (x *SetCgroupTiersResponse) String() string {
 func (*SetCgroupTiersResponse) ProtoMessage() {}
 
 func (x *SetCgroupTiersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[28]
+	mi := &file_host_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2408,7 +2499,7 @@ func (x *SetCgroupTiersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetCgroupTiersResponse.ProtoReflect.Descriptor instead.
 func (*SetCgroupTiersResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{28}
+	return file_host_proto_rawDescGZIP(), []int{29}
 }
 
 // EnsureIDRangeRequest names a pod with a user namespace.
@@ -2422,7 +2513,7 @@ type EnsureIDRangeRequest struct {
 
 func (x *EnsureIDRangeRequest) Reset() {
 	*x = EnsureIDRangeRequest{}
-	mi := &file_host_proto_msgTypes[29]
+	mi := &file_host_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2434,7 +2525,7 @@ func (x *EnsureIDRangeRequest) String() string {
 func (*EnsureIDRangeRequest) ProtoMessage() {}
 
 func (x *EnsureIDRangeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[29]
+	mi := &file_host_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2447,7 +2538,7 @@ func (x *EnsureIDRangeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnsureIDRangeRequest.ProtoReflect.Descriptor instead.
 func (*EnsureIDRangeRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{29}
+	return file_host_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *EnsureIDRangeRequest) GetUid() string {
@@ -2470,7 +2561,7 @@ type EnsureIDRangeResponse struct {
 
 func (x *EnsureIDRangeResponse) Reset() {
 	*x = EnsureIDRangeResponse{}
-	mi := &file_host_proto_msgTypes[30]
+	mi := &file_host_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2482,7 +2573,7 @@ func (x *EnsureIDRangeResponse) String() string {
 func (*EnsureIDRangeResponse) ProtoMessage() {}
 
 func (x *EnsureIDRangeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[30]
+	mi := &file_host_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2495,7 +2586,7 @@ func (x *EnsureIDRangeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnsureIDRangeResponse.ProtoReflect.Descriptor instead.
 func (*EnsureIDRangeResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{30}
+	return file_host_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *EnsureIDRangeResponse) GetFirst() uint32 {
@@ -2525,7 +2616,7 @@ type EnsureHostsFileRequest struct {
 
 func (x *EnsureHostsFileRequest) Reset() {
 	*x = EnsureHostsFileRequest{}
-	mi := &file_host_proto_msgTypes[31]
+	mi := &file_host_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2537,7 +2628,7 @@ func (x *EnsureHostsFileRequest) String() string {
 func (*EnsureHostsFileRequest) ProtoMessage() {}
 
 func (x *EnsureHostsFileRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[31]
+	mi := &file_host_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2550,7 +2641,7 @@ func (x *EnsureHostsFileRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnsureHostsFileRequest.ProtoReflect.Descriptor instead.
 func (*EnsureHostsFileRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{31}
+	return file_host_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *EnsureHostsFileRequest) GetUid() string {
@@ -2578,7 +2669,7 @@ type EnsureHostsFileResponse struct {
 
 func (x *EnsureHostsFileResponse) Reset() {
 	*x = EnsureHostsFileResponse{}
-	mi := &file_host_proto_msgTypes[32]
+	mi := &file_host_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2590,7 +2681,7 @@ func (x *EnsureHostsFileResponse) String() string {
 func (*EnsureHostsFileResponse) ProtoMessage() {}
 
 func (x *EnsureHostsFileResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[32]
+	mi := &file_host_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2603,7 +2694,7 @@ func (x *EnsureHostsFileResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnsureHostsFileResponse.ProtoReflect.Descriptor instead.
 func (*EnsureHostsFileResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{32}
+	return file_host_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *EnsureHostsFileResponse) GetPath() string {
@@ -2626,7 +2717,7 @@ type RemovePodRequest struct {
 
 func (x *RemovePodRequest) Reset() {
 	*x = RemovePodRequest{}
-	mi := &file_host_proto_msgTypes[33]
+	mi := &file_host_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2638,7 +2729,7 @@ func (x *RemovePodRequest) String() string {
 func (*RemovePodRequest) ProtoMessage() {}
 
 func (x *RemovePodRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[33]
+	mi := &file_host_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2651,7 +2742,7 @@ func (x *RemovePodRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovePodRequest.ProtoReflect.Descriptor instead.
 func (*RemovePodRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{33}
+	return file_host_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *RemovePodRequest) GetUid() string {
@@ -2677,7 +2768,7 @@ type RemovePodResponse struct {
 
 func (x *RemovePodResponse) Reset() {
 	*x = RemovePodResponse{}
-	mi := &file_host_proto_msgTypes[34]
+	mi := &file_host_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2689,7 +2780,7 @@ func (x *RemovePodResponse) String() string {
 func (*RemovePodResponse) ProtoMessage() {}
 
 func (x *RemovePodResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[34]
+	mi := &file_host_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2702,7 +2793,7 @@ func (x *RemovePodResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovePodResponse.ProtoReflect.Descriptor instead.
 func (*RemovePodResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{34}
+	return file_host_proto_rawDescGZIP(), []int{35}
 }
 
 // MeasurePodRequest names the pod to measure.
@@ -2718,7 +2809,7 @@ type MeasurePodRequest struct {
 
 func (x *MeasurePodRequest) Reset() {
 	*x = MeasurePodRequest{}
-	mi := &file_host_proto_msgTypes[35]
+	mi := &file_host_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2730,7 +2821,7 @@ func (x *MeasurePodRequest) String() string {
 func (*MeasurePodRequest) ProtoMessage() {}
 
 func (x *MeasurePodRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[35]
+	mi := &file_host_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2743,7 +2834,7 @@ func (x *MeasurePodRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MeasurePodRequest.ProtoReflect.Descriptor instead.
 func (*MeasurePodRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{35}
+	return file_host_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *MeasurePodRequest) GetPod() *Pod {
@@ -2779,7 +2870,7 @@ type MeasurePodResponse struct {
 
 func (x *MeasurePodResponse) Reset() {
 	*x = MeasurePodResponse{}
-	mi := &file_host_proto_msgTypes[36]
+	mi := &file_host_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2791,7 +2882,7 @@ func (x *MeasurePodResponse) String() string {
 func (*MeasurePodResponse) ProtoMessage() {}
 
 func (x *MeasurePodResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[36]
+	mi := &file_host_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2804,7 +2895,7 @@ func (x *MeasurePodResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MeasurePodResponse.ProtoReflect.Descriptor instead.
 func (*MeasurePodResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{36}
+	return file_host_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *MeasurePodResponse) GetVolumeBytes() map[string]int64 {
@@ -2857,7 +2948,7 @@ type ContainerUsage struct {
 
 func (x *ContainerUsage) Reset() {
 	*x = ContainerUsage{}
-	mi := &file_host_proto_msgTypes[37]
+	mi := &file_host_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2869,7 +2960,7 @@ func (x *ContainerUsage) String() string {
 func (*ContainerUsage) ProtoMessage() {}
 
 func (x *ContainerUsage) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[37]
+	mi := &file_host_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2882,7 +2973,7 @@ func (x *ContainerUsage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContainerUsage.ProtoReflect.Descriptor instead.
 func (*ContainerUsage) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{37}
+	return file_host_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ContainerUsage) GetLogBytes() int64 {
@@ -2915,7 +3006,7 @@ type ListPodsRequest struct {
 
 func (x *ListPodsRequest) Reset() {
 	*x = ListPodsRequest{}
-	mi := &file_host_proto_msgTypes[38]
+	mi := &file_host_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2927,7 +3018,7 @@ func (x *ListPodsRequest) String() string {
 func (*ListPodsRequest) ProtoMessage() {}
 
 func (x *ListPodsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[38]
+	mi := &file_host_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2940,7 +3031,7 @@ func (x *ListPodsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPodsRequest.ProtoReflect.Descriptor instead.
 func (*ListPodsRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{38}
+	return file_host_proto_rawDescGZIP(), []int{39}
 }
 
 // ListPodsResponse lists the pods that have state on the host.
@@ -2954,7 +3045,7 @@ type ListPodsResponse struct {
 
 func (x *ListPodsResponse) Reset() {
 	*x = ListPodsResponse{}
-	mi := &file_host_proto_msgTypes[39]
+	mi := &file_host_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2966,7 +3057,7 @@ func (x *ListPodsResponse) String() string {
 func (*ListPodsResponse) ProtoMessage() {}
 
 func (x *ListPodsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[39]
+	mi := &file_host_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2979,7 +3070,7 @@ func (x *ListPodsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPodsResponse.ProtoReflect.Descriptor instead.
 func (*ListPodsResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{39}
+	return file_host_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ListPodsResponse) GetUids() []string {
@@ -3002,7 +3093,7 @@ type ImageRecord struct {
 
 func (x *ImageRecord) Reset() {
 	*x = ImageRecord{}
-	mi := &file_host_proto_msgTypes[40]
+	mi := &file_host_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3014,7 +3105,7 @@ func (x *ImageRecord) String() string {
 func (*ImageRecord) ProtoMessage() {}
 
 func (x *ImageRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[40]
+	mi := &file_host_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3027,7 +3118,7 @@ func (x *ImageRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImageRecord.ProtoReflect.Descriptor instead.
 func (*ImageRecord) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{40}
+	return file_host_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *ImageRecord) GetKey() string {
@@ -3053,7 +3144,7 @@ type ListImageRecordsRequest struct {
 
 func (x *ListImageRecordsRequest) Reset() {
 	*x = ListImageRecordsRequest{}
-	mi := &file_host_proto_msgTypes[41]
+	mi := &file_host_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3065,7 +3156,7 @@ func (x *ListImageRecordsRequest) String() string {
 func (*ListImageRecordsRequest) ProtoMessage() {}
 
 func (x *ListImageRecordsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[41]
+	mi := &file_host_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3078,7 +3169,7 @@ func (x *ListImageRecordsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListImageRecordsRequest.ProtoReflect.Descriptor instead.
 func (*ListImageRecordsRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{41}
+	return file_host_proto_rawDescGZIP(), []int{42}
 }
 
 // ListImageRecordsResponse lists all image records.
@@ -3092,7 +3183,7 @@ type ListImageRecordsResponse struct {
 
 func (x *ListImageRecordsResponse) Reset() {
 	*x = ListImageRecordsResponse{}
-	mi := &file_host_proto_msgTypes[42]
+	mi := &file_host_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3104,7 +3195,7 @@ func (x *ListImageRecordsResponse) String() string {
 func (*ListImageRecordsResponse) ProtoMessage() {}
 
 func (x *ListImageRecordsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[42]
+	mi := &file_host_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3117,7 +3208,7 @@ func (x *ListImageRecordsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListImageRecordsResponse.ProtoReflect.Descriptor instead.
 func (*ListImageRecordsResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{42}
+	return file_host_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *ListImageRecordsResponse) GetRecords() []*ImageRecord {
@@ -3138,7 +3229,7 @@ type PutImageRecordRequest struct {
 
 func (x *PutImageRecordRequest) Reset() {
 	*x = PutImageRecordRequest{}
-	mi := &file_host_proto_msgTypes[43]
+	mi := &file_host_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3150,7 +3241,7 @@ func (x *PutImageRecordRequest) String() string {
 func (*PutImageRecordRequest) ProtoMessage() {}
 
 func (x *PutImageRecordRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[43]
+	mi := &file_host_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3163,7 +3254,7 @@ func (x *PutImageRecordRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutImageRecordRequest.ProtoReflect.Descriptor instead.
 func (*PutImageRecordRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{43}
+	return file_host_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *PutImageRecordRequest) GetRecord() *ImageRecord {
@@ -3182,7 +3273,7 @@ type PutImageRecordResponse struct {
 
 func (x *PutImageRecordResponse) Reset() {
 	*x = PutImageRecordResponse{}
-	mi := &file_host_proto_msgTypes[44]
+	mi := &file_host_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3194,7 +3285,7 @@ func (x *PutImageRecordResponse) String() string {
 func (*PutImageRecordResponse) ProtoMessage() {}
 
 func (x *PutImageRecordResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[44]
+	mi := &file_host_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3207,7 +3298,7 @@ func (x *PutImageRecordResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutImageRecordResponse.ProtoReflect.Descriptor instead.
 func (*PutImageRecordResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{44}
+	return file_host_proto_rawDescGZIP(), []int{45}
 }
 
 // ReadLogRequest selects a part of a container's log.
@@ -3237,7 +3328,7 @@ type ReadLogRequest struct {
 
 func (x *ReadLogRequest) Reset() {
 	*x = ReadLogRequest{}
-	mi := &file_host_proto_msgTypes[45]
+	mi := &file_host_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3249,7 +3340,7 @@ func (x *ReadLogRequest) String() string {
 func (*ReadLogRequest) ProtoMessage() {}
 
 func (x *ReadLogRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[45]
+	mi := &file_host_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3262,7 +3353,7 @@ func (x *ReadLogRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadLogRequest.ProtoReflect.Descriptor instead.
 func (*ReadLogRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{45}
+	return file_host_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ReadLogRequest) GetPath() string {
@@ -3341,7 +3432,7 @@ type ReadLogResponse struct {
 
 func (x *ReadLogResponse) Reset() {
 	*x = ReadLogResponse{}
-	mi := &file_host_proto_msgTypes[46]
+	mi := &file_host_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3353,7 +3444,7 @@ func (x *ReadLogResponse) String() string {
 func (*ReadLogResponse) ProtoMessage() {}
 
 func (x *ReadLogResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[46]
+	mi := &file_host_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3366,7 +3457,7 @@ func (x *ReadLogResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadLogResponse.ProtoReflect.Descriptor instead.
 func (*ReadLogResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{46}
+	return file_host_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *ReadLogResponse) GetStream() LogStream {
@@ -3396,7 +3487,7 @@ type ReadTailRequest struct {
 
 func (x *ReadTailRequest) Reset() {
 	*x = ReadTailRequest{}
-	mi := &file_host_proto_msgTypes[47]
+	mi := &file_host_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3408,7 +3499,7 @@ func (x *ReadTailRequest) String() string {
 func (*ReadTailRequest) ProtoMessage() {}
 
 func (x *ReadTailRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[47]
+	mi := &file_host_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3421,7 +3512,7 @@ func (x *ReadTailRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadTailRequest.ProtoReflect.Descriptor instead.
 func (*ReadTailRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{47}
+	return file_host_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ReadTailRequest) GetPath() string {
@@ -3449,7 +3540,7 @@ type ReadTailResponse struct {
 
 func (x *ReadTailResponse) Reset() {
 	*x = ReadTailResponse{}
-	mi := &file_host_proto_msgTypes[48]
+	mi := &file_host_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3461,7 +3552,7 @@ func (x *ReadTailResponse) String() string {
 func (*ReadTailResponse) ProtoMessage() {}
 
 func (x *ReadTailResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[48]
+	mi := &file_host_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3474,7 +3565,7 @@ func (x *ReadTailResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadTailResponse.ProtoReflect.Descriptor instead.
 func (*ReadTailResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{48}
+	return file_host_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ReadTailResponse) GetData() []byte {
@@ -3497,7 +3588,7 @@ type RestartCountRequest struct {
 
 func (x *RestartCountRequest) Reset() {
 	*x = RestartCountRequest{}
-	mi := &file_host_proto_msgTypes[49]
+	mi := &file_host_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3509,7 +3600,7 @@ func (x *RestartCountRequest) String() string {
 func (*RestartCountRequest) ProtoMessage() {}
 
 func (x *RestartCountRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[49]
+	mi := &file_host_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3522,7 +3613,7 @@ func (x *RestartCountRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestartCountRequest.ProtoReflect.Descriptor instead.
 func (*RestartCountRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{49}
+	return file_host_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *RestartCountRequest) GetPod() *Pod {
@@ -3550,7 +3641,7 @@ type RestartCountResponse struct {
 
 func (x *RestartCountResponse) Reset() {
 	*x = RestartCountResponse{}
-	mi := &file_host_proto_msgTypes[50]
+	mi := &file_host_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3562,7 +3653,7 @@ func (x *RestartCountResponse) String() string {
 func (*RestartCountResponse) ProtoMessage() {}
 
 func (x *RestartCountResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[50]
+	mi := &file_host_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3575,7 +3666,7 @@ func (x *RestartCountResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestartCountResponse.ProtoReflect.Descriptor instead.
 func (*RestartCountResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{50}
+	return file_host_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *RestartCountResponse) GetRestartCount() int32 {
@@ -3596,7 +3687,7 @@ type RemoveLogsRequest struct {
 
 func (x *RemoveLogsRequest) Reset() {
 	*x = RemoveLogsRequest{}
-	mi := &file_host_proto_msgTypes[51]
+	mi := &file_host_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3608,7 +3699,7 @@ func (x *RemoveLogsRequest) String() string {
 func (*RemoveLogsRequest) ProtoMessage() {}
 
 func (x *RemoveLogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[51]
+	mi := &file_host_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3621,7 +3712,7 @@ func (x *RemoveLogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveLogsRequest.ProtoReflect.Descriptor instead.
 func (*RemoveLogsRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{51}
+	return file_host_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *RemoveLogsRequest) GetPath() string {
@@ -3640,7 +3731,7 @@ type RemoveLogsResponse struct {
 
 func (x *RemoveLogsResponse) Reset() {
 	*x = RemoveLogsResponse{}
-	mi := &file_host_proto_msgTypes[52]
+	mi := &file_host_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3652,7 +3743,7 @@ func (x *RemoveLogsResponse) String() string {
 func (*RemoveLogsResponse) ProtoMessage() {}
 
 func (x *RemoveLogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[52]
+	mi := &file_host_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3665,7 +3756,7 @@ func (x *RemoveLogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveLogsResponse.ProtoReflect.Descriptor instead.
 func (*RemoveLogsResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{52}
+	return file_host_proto_rawDescGZIP(), []int{53}
 }
 
 // RunHookRequest describes one run of a lifecycle hook. Exactly one of command, http_get and sleep is set, or none with join_only.
@@ -3693,7 +3784,7 @@ type RunHookRequest struct {
 
 func (x *RunHookRequest) Reset() {
 	*x = RunHookRequest{}
-	mi := &file_host_proto_msgTypes[53]
+	mi := &file_host_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3705,7 +3796,7 @@ func (x *RunHookRequest) String() string {
 func (*RunHookRequest) ProtoMessage() {}
 
 func (x *RunHookRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[53]
+	mi := &file_host_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3718,7 +3809,7 @@ func (x *RunHookRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RunHookRequest.ProtoReflect.Descriptor instead.
 func (*RunHookRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{53}
+	return file_host_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *RunHookRequest) GetPodUid() string {
@@ -3796,7 +3887,7 @@ type HTTPRequest struct {
 
 func (x *HTTPRequest) Reset() {
 	*x = HTTPRequest{}
-	mi := &file_host_proto_msgTypes[54]
+	mi := &file_host_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3808,7 +3899,7 @@ func (x *HTTPRequest) String() string {
 func (*HTTPRequest) ProtoMessage() {}
 
 func (x *HTTPRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[54]
+	mi := &file_host_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3821,7 +3912,7 @@ func (x *HTTPRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HTTPRequest.ProtoReflect.Descriptor instead.
 func (*HTTPRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{54}
+	return file_host_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *HTTPRequest) GetScheme() string {
@@ -3872,7 +3963,7 @@ type HTTPHeader struct {
 
 func (x *HTTPHeader) Reset() {
 	*x = HTTPHeader{}
-	mi := &file_host_proto_msgTypes[55]
+	mi := &file_host_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3884,7 +3975,7 @@ func (x *HTTPHeader) String() string {
 func (*HTTPHeader) ProtoMessage() {}
 
 func (x *HTTPHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[55]
+	mi := &file_host_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3897,7 +3988,7 @@ func (x *HTTPHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HTTPHeader.ProtoReflect.Descriptor instead.
 func (*HTTPHeader) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{55}
+	return file_host_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *HTTPHeader) GetName() string {
@@ -3937,7 +4028,7 @@ type RunHookResponse struct {
 
 func (x *RunHookResponse) Reset() {
 	*x = RunHookResponse{}
-	mi := &file_host_proto_msgTypes[56]
+	mi := &file_host_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3949,7 +4040,7 @@ func (x *RunHookResponse) String() string {
 func (*RunHookResponse) ProtoMessage() {}
 
 func (x *RunHookResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[56]
+	mi := &file_host_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3962,7 +4053,7 @@ func (x *RunHookResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RunHookResponse.ProtoReflect.Descriptor instead.
 func (*RunHookResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{56}
+	return file_host_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *RunHookResponse) GetExitCode() int32 {
@@ -4036,7 +4127,7 @@ type ProbeRequest struct {
 
 func (x *ProbeRequest) Reset() {
 	*x = ProbeRequest{}
-	mi := &file_host_proto_msgTypes[57]
+	mi := &file_host_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4048,7 +4139,7 @@ func (x *ProbeRequest) String() string {
 func (*ProbeRequest) ProtoMessage() {}
 
 func (x *ProbeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[57]
+	mi := &file_host_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4061,7 +4152,7 @@ func (x *ProbeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeRequest.ProtoReflect.Descriptor instead.
 func (*ProbeRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{57}
+	return file_host_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ProbeRequest) GetAction() isProbeRequest_Action {
@@ -4166,7 +4257,7 @@ type TCPRequest struct {
 
 func (x *TCPRequest) Reset() {
 	*x = TCPRequest{}
-	mi := &file_host_proto_msgTypes[58]
+	mi := &file_host_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4178,7 +4269,7 @@ func (x *TCPRequest) String() string {
 func (*TCPRequest) ProtoMessage() {}
 
 func (x *TCPRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[58]
+	mi := &file_host_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4191,7 +4282,7 @@ func (x *TCPRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TCPRequest.ProtoReflect.Descriptor instead.
 func (*TCPRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{58}
+	return file_host_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *TCPRequest) GetHost() string {
@@ -4225,7 +4316,7 @@ type GRPCRequest struct {
 
 func (x *GRPCRequest) Reset() {
 	*x = GRPCRequest{}
-	mi := &file_host_proto_msgTypes[59]
+	mi := &file_host_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4237,7 +4328,7 @@ func (x *GRPCRequest) String() string {
 func (*GRPCRequest) ProtoMessage() {}
 
 func (x *GRPCRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[59]
+	mi := &file_host_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4250,7 +4341,7 @@ func (x *GRPCRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GRPCRequest.ProtoReflect.Descriptor instead.
 func (*GRPCRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{59}
+	return file_host_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *GRPCRequest) GetHost() string {
@@ -4294,7 +4385,7 @@ type ProbeResponse struct {
 
 func (x *ProbeResponse) Reset() {
 	*x = ProbeResponse{}
-	mi := &file_host_proto_msgTypes[60]
+	mi := &file_host_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4306,7 +4397,7 @@ func (x *ProbeResponse) String() string {
 func (*ProbeResponse) ProtoMessage() {}
 
 func (x *ProbeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[60]
+	mi := &file_host_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4319,7 +4410,7 @@ func (x *ProbeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeResponse.ProtoReflect.Descriptor instead.
 func (*ProbeResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{60}
+	return file_host_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ProbeResponse) GetOutcome() ProbeOutcome {
@@ -4349,7 +4440,7 @@ type WatchPodsRequest struct {
 
 func (x *WatchPodsRequest) Reset() {
 	*x = WatchPodsRequest{}
-	mi := &file_host_proto_msgTypes[61]
+	mi := &file_host_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4361,7 +4452,7 @@ func (x *WatchPodsRequest) String() string {
 func (*WatchPodsRequest) ProtoMessage() {}
 
 func (x *WatchPodsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[61]
+	mi := &file_host_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4374,7 +4465,7 @@ func (x *WatchPodsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchPodsRequest.ProtoReflect.Descriptor instead.
 func (*WatchPodsRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{61}
+	return file_host_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *WatchPodsRequest) GetLabels() map[string]string {
@@ -4406,7 +4497,7 @@ type WatchPodsResponse struct {
 
 func (x *WatchPodsResponse) Reset() {
 	*x = WatchPodsResponse{}
-	mi := &file_host_proto_msgTypes[62]
+	mi := &file_host_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4418,7 +4509,7 @@ func (x *WatchPodsResponse) String() string {
 func (*WatchPodsResponse) ProtoMessage() {}
 
 func (x *WatchPodsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[62]
+	mi := &file_host_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4431,7 +4522,7 @@ func (x *WatchPodsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchPodsResponse.ProtoReflect.Descriptor instead.
 func (*WatchPodsResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{62}
+	return file_host_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *WatchPodsResponse) GetUids() []string {
@@ -4471,7 +4562,7 @@ type DialRequest struct {
 
 func (x *DialRequest) Reset() {
 	*x = DialRequest{}
-	mi := &file_host_proto_msgTypes[63]
+	mi := &file_host_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4483,7 +4574,7 @@ func (x *DialRequest) String() string {
 func (*DialRequest) ProtoMessage() {}
 
 func (x *DialRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[63]
+	mi := &file_host_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4496,7 +4587,7 @@ func (x *DialRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialRequest.ProtoReflect.Descriptor instead.
 func (*DialRequest) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{63}
+	return file_host_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *DialRequest) GetMessage() isDialRequest_Message {
@@ -4559,7 +4650,7 @@ type DialResponse struct {
 
 func (x *DialResponse) Reset() {
 	*x = DialResponse{}
-	mi := &file_host_proto_msgTypes[64]
+	mi := &file_host_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4571,7 +4662,7 @@ func (x *DialResponse) String() string {
 func (*DialResponse) ProtoMessage() {}
 
 func (x *DialResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[64]
+	mi := &file_host_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4584,7 +4675,7 @@ func (x *DialResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialResponse.ProtoReflect.Descriptor instead.
 func (*DialResponse) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{64}
+	return file_host_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *DialResponse) GetMessage() isDialResponse_Message {
@@ -4655,7 +4746,7 @@ type Connected struct {
 
 func (x *Connected) Reset() {
 	*x = Connected{}
-	mi := &file_host_proto_msgTypes[65]
+	mi := &file_host_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4667,7 +4758,7 @@ func (x *Connected) String() string {
 func (*Connected) ProtoMessage() {}
 
 func (x *Connected) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[65]
+	mi := &file_host_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4680,7 +4771,7 @@ func (x *Connected) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Connected.ProtoReflect.Descriptor instead.
 func (*Connected) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{65}
+	return file_host_proto_rawDescGZIP(), []int{66}
 }
 
 // EndOfStream signals that one direction of a Dial stream is closed.
@@ -4692,7 +4783,7 @@ type EndOfStream struct {
 
 func (x *EndOfStream) Reset() {
 	*x = EndOfStream{}
-	mi := &file_host_proto_msgTypes[66]
+	mi := &file_host_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4704,7 +4795,7 @@ func (x *EndOfStream) String() string {
 func (*EndOfStream) ProtoMessage() {}
 
 func (x *EndOfStream) ProtoReflect() protoreflect.Message {
-	mi := &file_host_proto_msgTypes[66]
+	mi := &file_host_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4717,7 +4808,7 @@ func (x *EndOfStream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndOfStream.ProtoReflect.Descriptor instead.
 func (*EndOfStream) Descriptor() ([]byte, []int) {
-	return file_host_proto_rawDescGZIP(), []int{66}
+	return file_host_proto_rawDescGZIP(), []int{67}
 }
 
 var File_host_proto protoreflect.FileDescriptor
@@ -4735,7 +4826,8 @@ const file_host_proto_rawDesc = "" +
 	"\x0fnewest_protocol\x18\x04 \x01(\rR\x0enewestProtocol\x12-\n" +
 	"\x12congestion_control\x18\x05 \x01(\tR\x11congestionControl\x12\x18\n" +
 	"\arelease\x18\x06 \x01(\tR\arelease\"\x0e\n" +
-	"\fFactsRequest\"\xfa\t\n" +
+	"\fFactsRequest\"\xa5\n" +
+	"\n" +
 	"\rFactsResponse\x12\x1d\n" +
 	"\n" +
 	"machine_id\x18\x01 \x01(\tR\tmachineId\x12\x1f\n" +
@@ -4778,8 +4870,16 @@ const file_host_proto_rawDesc = "" +
 	"\toom_kills\x18  \x03(\v2\x18.tombolo.host.v1.OOMKillR\boomKills\x12(\n" +
 	"\ripv6_loopback\x18! \x01(\bH\x00R\fipv6Loopback\x88\x01\x01\x12#\n" +
 	"\rserial_number\x18\" \x01(\tR\fserialNumber\x12\x10\n" +
-	"\x03gpu\x18# \x01(\tR\x03gpuB\x10\n" +
-	"\x0e_ipv6_loopback\"Q\n" +
+	"\x03gpu\x18# \x01(\tR\x03gpu\x12)\n" +
+	"\x04line\x18$ \x01(\v2\x15.tombolo.host.v1.LineR\x04lineB\x10\n" +
+	"\x0e_ipv6_loopback\"\x84\x02\n" +
+	"\x04Line\x128\n" +
+	"\n" +
+	"round_trip\x18\x01 \x01(\v2\x19.google.protobuf.DurationR\troundTrip\x12@\n" +
+	"\x0erecent_minimum\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rrecentMinimum\x123\n" +
+	"\aminimum\x18\x03 \x01(\v2\x19.google.protobuf.DurationR\aminimum\x12(\n" +
+	"\x0fretransmissions\x18\x04 \x01(\rR\x0fretransmissions\x12!\n" +
+	"\floss_percent\x18\x05 \x01(\rR\vlossPercent\"Q\n" +
 	"\aOOMKill\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x10\n" +
 	"\x03pid\x18\x02 \x01(\x03R\x03pid\x12\x18\n" +
@@ -5116,7 +5216,7 @@ func file_host_proto_rawDescGZIP() []byte {
 }
 
 var file_host_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_host_proto_msgTypes = make([]protoimpl.MessageInfo, 70)
+var file_host_proto_msgTypes = make([]protoimpl.MessageInfo, 71)
 var file_host_proto_goTypes = []any{
 	(VolumeKind)(0),                      // 0: tombolo.host.v1.VolumeKind
 	(LogStream)(0),                       // 1: tombolo.host.v1.LogStream
@@ -5125,172 +5225,177 @@ var file_host_proto_goTypes = []any{
 	(*HelloResponse)(nil),                // 4: tombolo.host.v1.HelloResponse
 	(*FactsRequest)(nil),                 // 5: tombolo.host.v1.FactsRequest
 	(*FactsResponse)(nil),                // 6: tombolo.host.v1.FactsResponse
-	(*OOMKill)(nil),                      // 7: tombolo.host.v1.OOMKill
-	(*HugePages)(nil),                    // 8: tombolo.host.v1.HugePages
-	(*Filesystem)(nil),                   // 9: tombolo.host.v1.Filesystem
-	(*Pod)(nil),                          // 10: tombolo.host.v1.Pod
-	(*EnsurePodRequest)(nil),             // 11: tombolo.host.v1.EnsurePodRequest
-	(*EnsurePodResponse)(nil),            // 12: tombolo.host.v1.EnsurePodResponse
-	(*EnsureVolumeRequest)(nil),          // 13: tombolo.host.v1.EnsureVolumeRequest
-	(*EmptyDirSource)(nil),               // 14: tombolo.host.v1.EmptyDirSource
-	(*HostPathSource)(nil),               // 15: tombolo.host.v1.HostPathSource
-	(*LocalSource)(nil),                  // 16: tombolo.host.v1.LocalSource
-	(*EnsureVolumeResponse)(nil),         // 17: tombolo.host.v1.EnsureVolumeResponse
-	(*WriteFilesRequest)(nil),            // 18: tombolo.host.v1.WriteFilesRequest
-	(*VolumeFile)(nil),                   // 19: tombolo.host.v1.VolumeFile
-	(*WriteFilesResponse)(nil),           // 20: tombolo.host.v1.WriteFilesResponse
-	(*EnsureSubPathRequest)(nil),         // 21: tombolo.host.v1.EnsureSubPathRequest
-	(*EnsureSubPathResponse)(nil),        // 22: tombolo.host.v1.EnsureSubPathResponse
-	(*ReadVolumeFileRequest)(nil),        // 23: tombolo.host.v1.ReadVolumeFileRequest
-	(*ReadVolumeFileResponse)(nil),       // 24: tombolo.host.v1.ReadVolumeFileResponse
-	(*EnsureTerminationLogRequest)(nil),  // 25: tombolo.host.v1.EnsureTerminationLogRequest
-	(*EnsureTerminationLogResponse)(nil), // 26: tombolo.host.v1.EnsureTerminationLogResponse
-	(*EnsurePodCgroupRequest)(nil),       // 27: tombolo.host.v1.EnsurePodCgroupRequest
-	(*HugePageLimit)(nil),                // 28: tombolo.host.v1.HugePageLimit
-	(*EnsurePodCgroupResponse)(nil),      // 29: tombolo.host.v1.EnsurePodCgroupResponse
-	(*SetCgroupTiersRequest)(nil),        // 30: tombolo.host.v1.SetCgroupTiersRequest
-	(*SetCgroupTiersResponse)(nil),       // 31: tombolo.host.v1.SetCgroupTiersResponse
-	(*EnsureIDRangeRequest)(nil),         // 32: tombolo.host.v1.EnsureIDRangeRequest
-	(*EnsureIDRangeResponse)(nil),        // 33: tombolo.host.v1.EnsureIDRangeResponse
-	(*EnsureHostsFileRequest)(nil),       // 34: tombolo.host.v1.EnsureHostsFileRequest
-	(*EnsureHostsFileResponse)(nil),      // 35: tombolo.host.v1.EnsureHostsFileResponse
-	(*RemovePodRequest)(nil),             // 36: tombolo.host.v1.RemovePodRequest
-	(*RemovePodResponse)(nil),            // 37: tombolo.host.v1.RemovePodResponse
-	(*MeasurePodRequest)(nil),            // 38: tombolo.host.v1.MeasurePodRequest
-	(*MeasurePodResponse)(nil),           // 39: tombolo.host.v1.MeasurePodResponse
-	(*ContainerUsage)(nil),               // 40: tombolo.host.v1.ContainerUsage
-	(*ListPodsRequest)(nil),              // 41: tombolo.host.v1.ListPodsRequest
-	(*ListPodsResponse)(nil),             // 42: tombolo.host.v1.ListPodsResponse
-	(*ImageRecord)(nil),                  // 43: tombolo.host.v1.ImageRecord
-	(*ListImageRecordsRequest)(nil),      // 44: tombolo.host.v1.ListImageRecordsRequest
-	(*ListImageRecordsResponse)(nil),     // 45: tombolo.host.v1.ListImageRecordsResponse
-	(*PutImageRecordRequest)(nil),        // 46: tombolo.host.v1.PutImageRecordRequest
-	(*PutImageRecordResponse)(nil),       // 47: tombolo.host.v1.PutImageRecordResponse
-	(*ReadLogRequest)(nil),               // 48: tombolo.host.v1.ReadLogRequest
-	(*ReadLogResponse)(nil),              // 49: tombolo.host.v1.ReadLogResponse
-	(*ReadTailRequest)(nil),              // 50: tombolo.host.v1.ReadTailRequest
-	(*ReadTailResponse)(nil),             // 51: tombolo.host.v1.ReadTailResponse
-	(*RestartCountRequest)(nil),          // 52: tombolo.host.v1.RestartCountRequest
-	(*RestartCountResponse)(nil),         // 53: tombolo.host.v1.RestartCountResponse
-	(*RemoveLogsRequest)(nil),            // 54: tombolo.host.v1.RemoveLogsRequest
-	(*RemoveLogsResponse)(nil),           // 55: tombolo.host.v1.RemoveLogsResponse
-	(*RunHookRequest)(nil),               // 56: tombolo.host.v1.RunHookRequest
-	(*HTTPRequest)(nil),                  // 57: tombolo.host.v1.HTTPRequest
-	(*HTTPHeader)(nil),                   // 58: tombolo.host.v1.HTTPHeader
-	(*RunHookResponse)(nil),              // 59: tombolo.host.v1.RunHookResponse
-	(*ProbeRequest)(nil),                 // 60: tombolo.host.v1.ProbeRequest
-	(*TCPRequest)(nil),                   // 61: tombolo.host.v1.TCPRequest
-	(*GRPCRequest)(nil),                  // 62: tombolo.host.v1.GRPCRequest
-	(*ProbeResponse)(nil),                // 63: tombolo.host.v1.ProbeResponse
-	(*WatchPodsRequest)(nil),             // 64: tombolo.host.v1.WatchPodsRequest
-	(*WatchPodsResponse)(nil),            // 65: tombolo.host.v1.WatchPodsResponse
-	(*DialRequest)(nil),                  // 66: tombolo.host.v1.DialRequest
-	(*DialResponse)(nil),                 // 67: tombolo.host.v1.DialResponse
-	(*Connected)(nil),                    // 68: tombolo.host.v1.Connected
-	(*EndOfStream)(nil),                  // 69: tombolo.host.v1.EndOfStream
-	nil,                                  // 70: tombolo.host.v1.MeasurePodResponse.VolumeBytesEntry
-	nil,                                  // 71: tombolo.host.v1.MeasurePodResponse.ContainersEntry
-	nil,                                  // 72: tombolo.host.v1.WatchPodsRequest.LabelsEntry
-	(*timestamppb.Timestamp)(nil),        // 73: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),          // 74: google.protobuf.Duration
+	(*Line)(nil),                         // 7: tombolo.host.v1.Line
+	(*OOMKill)(nil),                      // 8: tombolo.host.v1.OOMKill
+	(*HugePages)(nil),                    // 9: tombolo.host.v1.HugePages
+	(*Filesystem)(nil),                   // 10: tombolo.host.v1.Filesystem
+	(*Pod)(nil),                          // 11: tombolo.host.v1.Pod
+	(*EnsurePodRequest)(nil),             // 12: tombolo.host.v1.EnsurePodRequest
+	(*EnsurePodResponse)(nil),            // 13: tombolo.host.v1.EnsurePodResponse
+	(*EnsureVolumeRequest)(nil),          // 14: tombolo.host.v1.EnsureVolumeRequest
+	(*EmptyDirSource)(nil),               // 15: tombolo.host.v1.EmptyDirSource
+	(*HostPathSource)(nil),               // 16: tombolo.host.v1.HostPathSource
+	(*LocalSource)(nil),                  // 17: tombolo.host.v1.LocalSource
+	(*EnsureVolumeResponse)(nil),         // 18: tombolo.host.v1.EnsureVolumeResponse
+	(*WriteFilesRequest)(nil),            // 19: tombolo.host.v1.WriteFilesRequest
+	(*VolumeFile)(nil),                   // 20: tombolo.host.v1.VolumeFile
+	(*WriteFilesResponse)(nil),           // 21: tombolo.host.v1.WriteFilesResponse
+	(*EnsureSubPathRequest)(nil),         // 22: tombolo.host.v1.EnsureSubPathRequest
+	(*EnsureSubPathResponse)(nil),        // 23: tombolo.host.v1.EnsureSubPathResponse
+	(*ReadVolumeFileRequest)(nil),        // 24: tombolo.host.v1.ReadVolumeFileRequest
+	(*ReadVolumeFileResponse)(nil),       // 25: tombolo.host.v1.ReadVolumeFileResponse
+	(*EnsureTerminationLogRequest)(nil),  // 26: tombolo.host.v1.EnsureTerminationLogRequest
+	(*EnsureTerminationLogResponse)(nil), // 27: tombolo.host.v1.EnsureTerminationLogResponse
+	(*EnsurePodCgroupRequest)(nil),       // 28: tombolo.host.v1.EnsurePodCgroupRequest
+	(*HugePageLimit)(nil),                // 29: tombolo.host.v1.HugePageLimit
+	(*EnsurePodCgroupResponse)(nil),      // 30: tombolo.host.v1.EnsurePodCgroupResponse
+	(*SetCgroupTiersRequest)(nil),        // 31: tombolo.host.v1.SetCgroupTiersRequest
+	(*SetCgroupTiersResponse)(nil),       // 32: tombolo.host.v1.SetCgroupTiersResponse
+	(*EnsureIDRangeRequest)(nil),         // 33: tombolo.host.v1.EnsureIDRangeRequest
+	(*EnsureIDRangeResponse)(nil),        // 34: tombolo.host.v1.EnsureIDRangeResponse
+	(*EnsureHostsFileRequest)(nil),       // 35: tombolo.host.v1.EnsureHostsFileRequest
+	(*EnsureHostsFileResponse)(nil),      // 36: tombolo.host.v1.EnsureHostsFileResponse
+	(*RemovePodRequest)(nil),             // 37: tombolo.host.v1.RemovePodRequest
+	(*RemovePodResponse)(nil),            // 38: tombolo.host.v1.RemovePodResponse
+	(*MeasurePodRequest)(nil),            // 39: tombolo.host.v1.MeasurePodRequest
+	(*MeasurePodResponse)(nil),           // 40: tombolo.host.v1.MeasurePodResponse
+	(*ContainerUsage)(nil),               // 41: tombolo.host.v1.ContainerUsage
+	(*ListPodsRequest)(nil),              // 42: tombolo.host.v1.ListPodsRequest
+	(*ListPodsResponse)(nil),             // 43: tombolo.host.v1.ListPodsResponse
+	(*ImageRecord)(nil),                  // 44: tombolo.host.v1.ImageRecord
+	(*ListImageRecordsRequest)(nil),      // 45: tombolo.host.v1.ListImageRecordsRequest
+	(*ListImageRecordsResponse)(nil),     // 46: tombolo.host.v1.ListImageRecordsResponse
+	(*PutImageRecordRequest)(nil),        // 47: tombolo.host.v1.PutImageRecordRequest
+	(*PutImageRecordResponse)(nil),       // 48: tombolo.host.v1.PutImageRecordResponse
+	(*ReadLogRequest)(nil),               // 49: tombolo.host.v1.ReadLogRequest
+	(*ReadLogResponse)(nil),              // 50: tombolo.host.v1.ReadLogResponse
+	(*ReadTailRequest)(nil),              // 51: tombolo.host.v1.ReadTailRequest
+	(*ReadTailResponse)(nil),             // 52: tombolo.host.v1.ReadTailResponse
+	(*RestartCountRequest)(nil),          // 53: tombolo.host.v1.RestartCountRequest
+	(*RestartCountResponse)(nil),         // 54: tombolo.host.v1.RestartCountResponse
+	(*RemoveLogsRequest)(nil),            // 55: tombolo.host.v1.RemoveLogsRequest
+	(*RemoveLogsResponse)(nil),           // 56: tombolo.host.v1.RemoveLogsResponse
+	(*RunHookRequest)(nil),               // 57: tombolo.host.v1.RunHookRequest
+	(*HTTPRequest)(nil),                  // 58: tombolo.host.v1.HTTPRequest
+	(*HTTPHeader)(nil),                   // 59: tombolo.host.v1.HTTPHeader
+	(*RunHookResponse)(nil),              // 60: tombolo.host.v1.RunHookResponse
+	(*ProbeRequest)(nil),                 // 61: tombolo.host.v1.ProbeRequest
+	(*TCPRequest)(nil),                   // 62: tombolo.host.v1.TCPRequest
+	(*GRPCRequest)(nil),                  // 63: tombolo.host.v1.GRPCRequest
+	(*ProbeResponse)(nil),                // 64: tombolo.host.v1.ProbeResponse
+	(*WatchPodsRequest)(nil),             // 65: tombolo.host.v1.WatchPodsRequest
+	(*WatchPodsResponse)(nil),            // 66: tombolo.host.v1.WatchPodsResponse
+	(*DialRequest)(nil),                  // 67: tombolo.host.v1.DialRequest
+	(*DialResponse)(nil),                 // 68: tombolo.host.v1.DialResponse
+	(*Connected)(nil),                    // 69: tombolo.host.v1.Connected
+	(*EndOfStream)(nil),                  // 70: tombolo.host.v1.EndOfStream
+	nil,                                  // 71: tombolo.host.v1.MeasurePodResponse.VolumeBytesEntry
+	nil,                                  // 72: tombolo.host.v1.MeasurePodResponse.ContainersEntry
+	nil,                                  // 73: tombolo.host.v1.WatchPodsRequest.LabelsEntry
+	(*timestamppb.Timestamp)(nil),        // 74: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),          // 75: google.protobuf.Duration
 }
 var file_host_proto_depIdxs = []int32{
-	73, // 0: tombolo.host.v1.HelloResponse.time:type_name -> google.protobuf.Timestamp
-	9,  // 1: tombolo.host.v1.FactsResponse.filesystems:type_name -> tombolo.host.v1.Filesystem
-	73, // 2: tombolo.host.v1.FactsResponse.clock:type_name -> google.protobuf.Timestamp
-	8,  // 3: tombolo.host.v1.FactsResponse.huge_pages:type_name -> tombolo.host.v1.HugePages
-	74, // 4: tombolo.host.v1.FactsResponse.cpu_time:type_name -> google.protobuf.Duration
-	73, // 5: tombolo.host.v1.FactsResponse.booted_at:type_name -> google.protobuf.Timestamp
-	7,  // 6: tombolo.host.v1.FactsResponse.oom_kills:type_name -> tombolo.host.v1.OOMKill
-	10, // 7: tombolo.host.v1.EnsurePodRequest.pod:type_name -> tombolo.host.v1.Pod
-	14, // 8: tombolo.host.v1.EnsureVolumeRequest.empty_dir:type_name -> tombolo.host.v1.EmptyDirSource
-	15, // 9: tombolo.host.v1.EnsureVolumeRequest.host_path:type_name -> tombolo.host.v1.HostPathSource
-	16, // 10: tombolo.host.v1.EnsureVolumeRequest.local:type_name -> tombolo.host.v1.LocalSource
-	0,  // 11: tombolo.host.v1.EnsureVolumeRequest.written:type_name -> tombolo.host.v1.VolumeKind
-	0,  // 12: tombolo.host.v1.WriteFilesRequest.kind:type_name -> tombolo.host.v1.VolumeKind
-	19, // 13: tombolo.host.v1.WriteFilesRequest.files:type_name -> tombolo.host.v1.VolumeFile
-	0,  // 14: tombolo.host.v1.EnsureSubPathRequest.kind:type_name -> tombolo.host.v1.VolumeKind
-	0,  // 15: tombolo.host.v1.ReadVolumeFileRequest.kind:type_name -> tombolo.host.v1.VolumeKind
-	28, // 16: tombolo.host.v1.EnsurePodCgroupRequest.huge_pages:type_name -> tombolo.host.v1.HugePageLimit
-	10, // 17: tombolo.host.v1.MeasurePodRequest.pod:type_name -> tombolo.host.v1.Pod
-	70, // 18: tombolo.host.v1.MeasurePodResponse.volume_bytes:type_name -> tombolo.host.v1.MeasurePodResponse.VolumeBytesEntry
-	71, // 19: tombolo.host.v1.MeasurePodResponse.containers:type_name -> tombolo.host.v1.MeasurePodResponse.ContainersEntry
-	43, // 20: tombolo.host.v1.ListImageRecordsResponse.records:type_name -> tombolo.host.v1.ImageRecord
-	43, // 21: tombolo.host.v1.PutImageRecordRequest.record:type_name -> tombolo.host.v1.ImageRecord
-	73, // 22: tombolo.host.v1.ReadLogRequest.since:type_name -> google.protobuf.Timestamp
-	1,  // 23: tombolo.host.v1.ReadLogResponse.stream:type_name -> tombolo.host.v1.LogStream
-	10, // 24: tombolo.host.v1.RestartCountRequest.pod:type_name -> tombolo.host.v1.Pod
-	74, // 25: tombolo.host.v1.RunHookRequest.timeout:type_name -> google.protobuf.Duration
-	57, // 26: tombolo.host.v1.RunHookRequest.http_get:type_name -> tombolo.host.v1.HTTPRequest
-	74, // 27: tombolo.host.v1.RunHookRequest.sleep:type_name -> google.protobuf.Duration
-	58, // 28: tombolo.host.v1.HTTPRequest.headers:type_name -> tombolo.host.v1.HTTPHeader
-	74, // 29: tombolo.host.v1.RunHookResponse.duration:type_name -> google.protobuf.Duration
-	57, // 30: tombolo.host.v1.ProbeRequest.http_get:type_name -> tombolo.host.v1.HTTPRequest
-	61, // 31: tombolo.host.v1.ProbeRequest.tcp:type_name -> tombolo.host.v1.TCPRequest
-	62, // 32: tombolo.host.v1.ProbeRequest.grpc:type_name -> tombolo.host.v1.GRPCRequest
-	62, // 33: tombolo.host.v1.ProbeRequest.grpc_tls:type_name -> tombolo.host.v1.GRPCRequest
-	74, // 34: tombolo.host.v1.ProbeRequest.timeout:type_name -> google.protobuf.Duration
-	2,  // 35: tombolo.host.v1.ProbeResponse.outcome:type_name -> tombolo.host.v1.ProbeOutcome
-	72, // 36: tombolo.host.v1.WatchPodsRequest.labels:type_name -> tombolo.host.v1.WatchPodsRequest.LabelsEntry
-	74, // 37: tombolo.host.v1.WatchPodsRequest.digest_period:type_name -> google.protobuf.Duration
-	68, // 38: tombolo.host.v1.DialResponse.connected:type_name -> tombolo.host.v1.Connected
-	69, // 39: tombolo.host.v1.DialResponse.eof:type_name -> tombolo.host.v1.EndOfStream
-	40, // 40: tombolo.host.v1.MeasurePodResponse.ContainersEntry.value:type_name -> tombolo.host.v1.ContainerUsage
-	3,  // 41: tombolo.host.v1.HostService.Hello:input_type -> tombolo.host.v1.HelloRequest
-	5,  // 42: tombolo.host.v1.HostService.Facts:input_type -> tombolo.host.v1.FactsRequest
-	11, // 43: tombolo.host.v1.HostService.EnsurePod:input_type -> tombolo.host.v1.EnsurePodRequest
-	13, // 44: tombolo.host.v1.HostService.EnsureVolume:input_type -> tombolo.host.v1.EnsureVolumeRequest
-	18, // 45: tombolo.host.v1.HostService.WriteFiles:input_type -> tombolo.host.v1.WriteFilesRequest
-	21, // 46: tombolo.host.v1.HostService.EnsureSubPath:input_type -> tombolo.host.v1.EnsureSubPathRequest
-	23, // 47: tombolo.host.v1.HostService.ReadVolumeFile:input_type -> tombolo.host.v1.ReadVolumeFileRequest
-	25, // 48: tombolo.host.v1.HostService.EnsureTerminationLog:input_type -> tombolo.host.v1.EnsureTerminationLogRequest
-	34, // 49: tombolo.host.v1.HostService.EnsureHostsFile:input_type -> tombolo.host.v1.EnsureHostsFileRequest
-	32, // 50: tombolo.host.v1.HostService.EnsureIDRange:input_type -> tombolo.host.v1.EnsureIDRangeRequest
-	27, // 51: tombolo.host.v1.HostService.EnsurePodCgroup:input_type -> tombolo.host.v1.EnsurePodCgroupRequest
-	30, // 52: tombolo.host.v1.HostService.SetCgroupTiers:input_type -> tombolo.host.v1.SetCgroupTiersRequest
-	36, // 53: tombolo.host.v1.HostService.RemovePod:input_type -> tombolo.host.v1.RemovePodRequest
-	38, // 54: tombolo.host.v1.HostService.MeasurePod:input_type -> tombolo.host.v1.MeasurePodRequest
-	41, // 55: tombolo.host.v1.HostService.ListPods:input_type -> tombolo.host.v1.ListPodsRequest
-	44, // 56: tombolo.host.v1.HostService.ListImageRecords:input_type -> tombolo.host.v1.ListImageRecordsRequest
-	46, // 57: tombolo.host.v1.HostService.PutImageRecord:input_type -> tombolo.host.v1.PutImageRecordRequest
-	48, // 58: tombolo.host.v1.HostService.ReadLog:input_type -> tombolo.host.v1.ReadLogRequest
-	50, // 59: tombolo.host.v1.HostService.ReadTail:input_type -> tombolo.host.v1.ReadTailRequest
-	52, // 60: tombolo.host.v1.HostService.RestartCount:input_type -> tombolo.host.v1.RestartCountRequest
-	54, // 61: tombolo.host.v1.HostService.RemoveLogs:input_type -> tombolo.host.v1.RemoveLogsRequest
-	56, // 62: tombolo.host.v1.HostService.RunHook:input_type -> tombolo.host.v1.RunHookRequest
-	60, // 63: tombolo.host.v1.HostService.Probe:input_type -> tombolo.host.v1.ProbeRequest
-	64, // 64: tombolo.host.v1.HostService.WatchPods:input_type -> tombolo.host.v1.WatchPodsRequest
-	66, // 65: tombolo.host.v1.HostService.Dial:input_type -> tombolo.host.v1.DialRequest
-	4,  // 66: tombolo.host.v1.HostService.Hello:output_type -> tombolo.host.v1.HelloResponse
-	6,  // 67: tombolo.host.v1.HostService.Facts:output_type -> tombolo.host.v1.FactsResponse
-	12, // 68: tombolo.host.v1.HostService.EnsurePod:output_type -> tombolo.host.v1.EnsurePodResponse
-	17, // 69: tombolo.host.v1.HostService.EnsureVolume:output_type -> tombolo.host.v1.EnsureVolumeResponse
-	20, // 70: tombolo.host.v1.HostService.WriteFiles:output_type -> tombolo.host.v1.WriteFilesResponse
-	22, // 71: tombolo.host.v1.HostService.EnsureSubPath:output_type -> tombolo.host.v1.EnsureSubPathResponse
-	24, // 72: tombolo.host.v1.HostService.ReadVolumeFile:output_type -> tombolo.host.v1.ReadVolumeFileResponse
-	26, // 73: tombolo.host.v1.HostService.EnsureTerminationLog:output_type -> tombolo.host.v1.EnsureTerminationLogResponse
-	35, // 74: tombolo.host.v1.HostService.EnsureHostsFile:output_type -> tombolo.host.v1.EnsureHostsFileResponse
-	33, // 75: tombolo.host.v1.HostService.EnsureIDRange:output_type -> tombolo.host.v1.EnsureIDRangeResponse
-	29, // 76: tombolo.host.v1.HostService.EnsurePodCgroup:output_type -> tombolo.host.v1.EnsurePodCgroupResponse
-	31, // 77: tombolo.host.v1.HostService.SetCgroupTiers:output_type -> tombolo.host.v1.SetCgroupTiersResponse
-	37, // 78: tombolo.host.v1.HostService.RemovePod:output_type -> tombolo.host.v1.RemovePodResponse
-	39, // 79: tombolo.host.v1.HostService.MeasurePod:output_type -> tombolo.host.v1.MeasurePodResponse
-	42, // 80: tombolo.host.v1.HostService.ListPods:output_type -> tombolo.host.v1.ListPodsResponse
-	45, // 81: tombolo.host.v1.HostService.ListImageRecords:output_type -> tombolo.host.v1.ListImageRecordsResponse
-	47, // 82: tombolo.host.v1.HostService.PutImageRecord:output_type -> tombolo.host.v1.PutImageRecordResponse
-	49, // 83: tombolo.host.v1.HostService.ReadLog:output_type -> tombolo.host.v1.ReadLogResponse
-	51, // 84: tombolo.host.v1.HostService.ReadTail:output_type -> tombolo.host.v1.ReadTailResponse
-	53, // 85: tombolo.host.v1.HostService.RestartCount:output_type -> tombolo.host.v1.RestartCountResponse
-	55, // 86: tombolo.host.v1.HostService.RemoveLogs:output_type -> tombolo.host.v1.RemoveLogsResponse
-	59, // 87: tombolo.host.v1.HostService.RunHook:output_type -> tombolo.host.v1.RunHookResponse
-	63, // 88: tombolo.host.v1.HostService.Probe:output_type -> tombolo.host.v1.ProbeResponse
-	65, // 89: tombolo.host.v1.HostService.WatchPods:output_type -> tombolo.host.v1.WatchPodsResponse
-	67, // 90: tombolo.host.v1.HostService.Dial:output_type -> tombolo.host.v1.DialResponse
-	66, // [66:91] is the sub-list for method output_type
-	41, // [41:66] is the sub-list for method input_type
-	41, // [41:41] is the sub-list for extension type_name
-	41, // [41:41] is the sub-list for extension extendee
-	0,  // [0:41] is the sub-list for field type_name
+	74, // 0: tombolo.host.v1.HelloResponse.time:type_name -> google.protobuf.Timestamp
+	10, // 1: tombolo.host.v1.FactsResponse.filesystems:type_name -> tombolo.host.v1.Filesystem
+	74, // 2: tombolo.host.v1.FactsResponse.clock:type_name -> google.protobuf.Timestamp
+	9,  // 3: tombolo.host.v1.FactsResponse.huge_pages:type_name -> tombolo.host.v1.HugePages
+	75, // 4: tombolo.host.v1.FactsResponse.cpu_time:type_name -> google.protobuf.Duration
+	74, // 5: tombolo.host.v1.FactsResponse.booted_at:type_name -> google.protobuf.Timestamp
+	8,  // 6: tombolo.host.v1.FactsResponse.oom_kills:type_name -> tombolo.host.v1.OOMKill
+	7,  // 7: tombolo.host.v1.FactsResponse.line:type_name -> tombolo.host.v1.Line
+	75, // 8: tombolo.host.v1.Line.round_trip:type_name -> google.protobuf.Duration
+	75, // 9: tombolo.host.v1.Line.recent_minimum:type_name -> google.protobuf.Duration
+	75, // 10: tombolo.host.v1.Line.minimum:type_name -> google.protobuf.Duration
+	11, // 11: tombolo.host.v1.EnsurePodRequest.pod:type_name -> tombolo.host.v1.Pod
+	15, // 12: tombolo.host.v1.EnsureVolumeRequest.empty_dir:type_name -> tombolo.host.v1.EmptyDirSource
+	16, // 13: tombolo.host.v1.EnsureVolumeRequest.host_path:type_name -> tombolo.host.v1.HostPathSource
+	17, // 14: tombolo.host.v1.EnsureVolumeRequest.local:type_name -> tombolo.host.v1.LocalSource
+	0,  // 15: tombolo.host.v1.EnsureVolumeRequest.written:type_name -> tombolo.host.v1.VolumeKind
+	0,  // 16: tombolo.host.v1.WriteFilesRequest.kind:type_name -> tombolo.host.v1.VolumeKind
+	20, // 17: tombolo.host.v1.WriteFilesRequest.files:type_name -> tombolo.host.v1.VolumeFile
+	0,  // 18: tombolo.host.v1.EnsureSubPathRequest.kind:type_name -> tombolo.host.v1.VolumeKind
+	0,  // 19: tombolo.host.v1.ReadVolumeFileRequest.kind:type_name -> tombolo.host.v1.VolumeKind
+	29, // 20: tombolo.host.v1.EnsurePodCgroupRequest.huge_pages:type_name -> tombolo.host.v1.HugePageLimit
+	11, // 21: tombolo.host.v1.MeasurePodRequest.pod:type_name -> tombolo.host.v1.Pod
+	71, // 22: tombolo.host.v1.MeasurePodResponse.volume_bytes:type_name -> tombolo.host.v1.MeasurePodResponse.VolumeBytesEntry
+	72, // 23: tombolo.host.v1.MeasurePodResponse.containers:type_name -> tombolo.host.v1.MeasurePodResponse.ContainersEntry
+	44, // 24: tombolo.host.v1.ListImageRecordsResponse.records:type_name -> tombolo.host.v1.ImageRecord
+	44, // 25: tombolo.host.v1.PutImageRecordRequest.record:type_name -> tombolo.host.v1.ImageRecord
+	74, // 26: tombolo.host.v1.ReadLogRequest.since:type_name -> google.protobuf.Timestamp
+	1,  // 27: tombolo.host.v1.ReadLogResponse.stream:type_name -> tombolo.host.v1.LogStream
+	11, // 28: tombolo.host.v1.RestartCountRequest.pod:type_name -> tombolo.host.v1.Pod
+	75, // 29: tombolo.host.v1.RunHookRequest.timeout:type_name -> google.protobuf.Duration
+	58, // 30: tombolo.host.v1.RunHookRequest.http_get:type_name -> tombolo.host.v1.HTTPRequest
+	75, // 31: tombolo.host.v1.RunHookRequest.sleep:type_name -> google.protobuf.Duration
+	59, // 32: tombolo.host.v1.HTTPRequest.headers:type_name -> tombolo.host.v1.HTTPHeader
+	75, // 33: tombolo.host.v1.RunHookResponse.duration:type_name -> google.protobuf.Duration
+	58, // 34: tombolo.host.v1.ProbeRequest.http_get:type_name -> tombolo.host.v1.HTTPRequest
+	62, // 35: tombolo.host.v1.ProbeRequest.tcp:type_name -> tombolo.host.v1.TCPRequest
+	63, // 36: tombolo.host.v1.ProbeRequest.grpc:type_name -> tombolo.host.v1.GRPCRequest
+	63, // 37: tombolo.host.v1.ProbeRequest.grpc_tls:type_name -> tombolo.host.v1.GRPCRequest
+	75, // 38: tombolo.host.v1.ProbeRequest.timeout:type_name -> google.protobuf.Duration
+	2,  // 39: tombolo.host.v1.ProbeResponse.outcome:type_name -> tombolo.host.v1.ProbeOutcome
+	73, // 40: tombolo.host.v1.WatchPodsRequest.labels:type_name -> tombolo.host.v1.WatchPodsRequest.LabelsEntry
+	75, // 41: tombolo.host.v1.WatchPodsRequest.digest_period:type_name -> google.protobuf.Duration
+	69, // 42: tombolo.host.v1.DialResponse.connected:type_name -> tombolo.host.v1.Connected
+	70, // 43: tombolo.host.v1.DialResponse.eof:type_name -> tombolo.host.v1.EndOfStream
+	41, // 44: tombolo.host.v1.MeasurePodResponse.ContainersEntry.value:type_name -> tombolo.host.v1.ContainerUsage
+	3,  // 45: tombolo.host.v1.HostService.Hello:input_type -> tombolo.host.v1.HelloRequest
+	5,  // 46: tombolo.host.v1.HostService.Facts:input_type -> tombolo.host.v1.FactsRequest
+	12, // 47: tombolo.host.v1.HostService.EnsurePod:input_type -> tombolo.host.v1.EnsurePodRequest
+	14, // 48: tombolo.host.v1.HostService.EnsureVolume:input_type -> tombolo.host.v1.EnsureVolumeRequest
+	19, // 49: tombolo.host.v1.HostService.WriteFiles:input_type -> tombolo.host.v1.WriteFilesRequest
+	22, // 50: tombolo.host.v1.HostService.EnsureSubPath:input_type -> tombolo.host.v1.EnsureSubPathRequest
+	24, // 51: tombolo.host.v1.HostService.ReadVolumeFile:input_type -> tombolo.host.v1.ReadVolumeFileRequest
+	26, // 52: tombolo.host.v1.HostService.EnsureTerminationLog:input_type -> tombolo.host.v1.EnsureTerminationLogRequest
+	35, // 53: tombolo.host.v1.HostService.EnsureHostsFile:input_type -> tombolo.host.v1.EnsureHostsFileRequest
+	33, // 54: tombolo.host.v1.HostService.EnsureIDRange:input_type -> tombolo.host.v1.EnsureIDRangeRequest
+	28, // 55: tombolo.host.v1.HostService.EnsurePodCgroup:input_type -> tombolo.host.v1.EnsurePodCgroupRequest
+	31, // 56: tombolo.host.v1.HostService.SetCgroupTiers:input_type -> tombolo.host.v1.SetCgroupTiersRequest
+	37, // 57: tombolo.host.v1.HostService.RemovePod:input_type -> tombolo.host.v1.RemovePodRequest
+	39, // 58: tombolo.host.v1.HostService.MeasurePod:input_type -> tombolo.host.v1.MeasurePodRequest
+	42, // 59: tombolo.host.v1.HostService.ListPods:input_type -> tombolo.host.v1.ListPodsRequest
+	45, // 60: tombolo.host.v1.HostService.ListImageRecords:input_type -> tombolo.host.v1.ListImageRecordsRequest
+	47, // 61: tombolo.host.v1.HostService.PutImageRecord:input_type -> tombolo.host.v1.PutImageRecordRequest
+	49, // 62: tombolo.host.v1.HostService.ReadLog:input_type -> tombolo.host.v1.ReadLogRequest
+	51, // 63: tombolo.host.v1.HostService.ReadTail:input_type -> tombolo.host.v1.ReadTailRequest
+	53, // 64: tombolo.host.v1.HostService.RestartCount:input_type -> tombolo.host.v1.RestartCountRequest
+	55, // 65: tombolo.host.v1.HostService.RemoveLogs:input_type -> tombolo.host.v1.RemoveLogsRequest
+	57, // 66: tombolo.host.v1.HostService.RunHook:input_type -> tombolo.host.v1.RunHookRequest
+	61, // 67: tombolo.host.v1.HostService.Probe:input_type -> tombolo.host.v1.ProbeRequest
+	65, // 68: tombolo.host.v1.HostService.WatchPods:input_type -> tombolo.host.v1.WatchPodsRequest
+	67, // 69: tombolo.host.v1.HostService.Dial:input_type -> tombolo.host.v1.DialRequest
+	4,  // 70: tombolo.host.v1.HostService.Hello:output_type -> tombolo.host.v1.HelloResponse
+	6,  // 71: tombolo.host.v1.HostService.Facts:output_type -> tombolo.host.v1.FactsResponse
+	13, // 72: tombolo.host.v1.HostService.EnsurePod:output_type -> tombolo.host.v1.EnsurePodResponse
+	18, // 73: tombolo.host.v1.HostService.EnsureVolume:output_type -> tombolo.host.v1.EnsureVolumeResponse
+	21, // 74: tombolo.host.v1.HostService.WriteFiles:output_type -> tombolo.host.v1.WriteFilesResponse
+	23, // 75: tombolo.host.v1.HostService.EnsureSubPath:output_type -> tombolo.host.v1.EnsureSubPathResponse
+	25, // 76: tombolo.host.v1.HostService.ReadVolumeFile:output_type -> tombolo.host.v1.ReadVolumeFileResponse
+	27, // 77: tombolo.host.v1.HostService.EnsureTerminationLog:output_type -> tombolo.host.v1.EnsureTerminationLogResponse
+	36, // 78: tombolo.host.v1.HostService.EnsureHostsFile:output_type -> tombolo.host.v1.EnsureHostsFileResponse
+	34, // 79: tombolo.host.v1.HostService.EnsureIDRange:output_type -> tombolo.host.v1.EnsureIDRangeResponse
+	30, // 80: tombolo.host.v1.HostService.EnsurePodCgroup:output_type -> tombolo.host.v1.EnsurePodCgroupResponse
+	32, // 81: tombolo.host.v1.HostService.SetCgroupTiers:output_type -> tombolo.host.v1.SetCgroupTiersResponse
+	38, // 82: tombolo.host.v1.HostService.RemovePod:output_type -> tombolo.host.v1.RemovePodResponse
+	40, // 83: tombolo.host.v1.HostService.MeasurePod:output_type -> tombolo.host.v1.MeasurePodResponse
+	43, // 84: tombolo.host.v1.HostService.ListPods:output_type -> tombolo.host.v1.ListPodsResponse
+	46, // 85: tombolo.host.v1.HostService.ListImageRecords:output_type -> tombolo.host.v1.ListImageRecordsResponse
+	48, // 86: tombolo.host.v1.HostService.PutImageRecord:output_type -> tombolo.host.v1.PutImageRecordResponse
+	50, // 87: tombolo.host.v1.HostService.ReadLog:output_type -> tombolo.host.v1.ReadLogResponse
+	52, // 88: tombolo.host.v1.HostService.ReadTail:output_type -> tombolo.host.v1.ReadTailResponse
+	54, // 89: tombolo.host.v1.HostService.RestartCount:output_type -> tombolo.host.v1.RestartCountResponse
+	56, // 90: tombolo.host.v1.HostService.RemoveLogs:output_type -> tombolo.host.v1.RemoveLogsResponse
+	60, // 91: tombolo.host.v1.HostService.RunHook:output_type -> tombolo.host.v1.RunHookResponse
+	64, // 92: tombolo.host.v1.HostService.Probe:output_type -> tombolo.host.v1.ProbeResponse
+	66, // 93: tombolo.host.v1.HostService.WatchPods:output_type -> tombolo.host.v1.WatchPodsResponse
+	68, // 94: tombolo.host.v1.HostService.Dial:output_type -> tombolo.host.v1.DialResponse
+	70, // [70:95] is the sub-list for method output_type
+	45, // [45:70] is the sub-list for method input_type
+	45, // [45:45] is the sub-list for extension type_name
+	45, // [45:45] is the sub-list for extension extendee
+	0,  // [0:45] is the sub-list for field type_name
 }
 
 func init() { file_host_proto_init() }
@@ -5299,29 +5404,29 @@ func file_host_proto_init() {
 		return
 	}
 	file_host_proto_msgTypes[3].OneofWrappers = []any{}
-	file_host_proto_msgTypes[10].OneofWrappers = []any{
+	file_host_proto_msgTypes[11].OneofWrappers = []any{
 		(*EnsureVolumeRequest_EmptyDir)(nil),
 		(*EnsureVolumeRequest_HostPath)(nil),
 		(*EnsureVolumeRequest_Local)(nil),
 		(*EnsureVolumeRequest_Written)(nil),
 	}
-	file_host_proto_msgTypes[11].OneofWrappers = []any{}
-	file_host_proto_msgTypes[13].OneofWrappers = []any{}
+	file_host_proto_msgTypes[12].OneofWrappers = []any{}
 	file_host_proto_msgTypes[14].OneofWrappers = []any{}
 	file_host_proto_msgTypes[15].OneofWrappers = []any{}
 	file_host_proto_msgTypes[16].OneofWrappers = []any{}
-	file_host_proto_msgTypes[45].OneofWrappers = []any{}
-	file_host_proto_msgTypes[57].OneofWrappers = []any{
+	file_host_proto_msgTypes[17].OneofWrappers = []any{}
+	file_host_proto_msgTypes[46].OneofWrappers = []any{}
+	file_host_proto_msgTypes[58].OneofWrappers = []any{
 		(*ProbeRequest_HttpGet)(nil),
 		(*ProbeRequest_Tcp)(nil),
 		(*ProbeRequest_Grpc)(nil),
 		(*ProbeRequest_GrpcTls)(nil),
 	}
-	file_host_proto_msgTypes[63].OneofWrappers = []any{
+	file_host_proto_msgTypes[64].OneofWrappers = []any{
 		(*DialRequest_StreamingAddress)(nil),
 		(*DialRequest_Data)(nil),
 	}
-	file_host_proto_msgTypes[64].OneofWrappers = []any{
+	file_host_proto_msgTypes[65].OneofWrappers = []any{
 		(*DialResponse_Connected)(nil),
 		(*DialResponse_Data)(nil),
 		(*DialResponse_Eof)(nil),
@@ -5332,7 +5437,7 @@ func file_host_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_host_proto_rawDesc), len(file_host_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   70,
+			NumMessages:   71,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

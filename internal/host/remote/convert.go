@@ -16,6 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/gpu"
 	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
 
 func factsToWire(f *host.Facts) *hostpb.FactsResponse {
@@ -48,6 +49,7 @@ func factsToWire(f *host.Facts) *hostpb.FactsResponse {
 		RootDir:              f.RootDir,
 		PodLogsDir:           f.PodLogsDir,
 		Version:              f.Version,
+		Line:                 lineToWire(f.Line),
 		AppArmor:             f.AppArmor,
 		Gpu:                  string(f.GPU),
 		SwapControl:          f.SwapControl,
@@ -70,6 +72,32 @@ func factsToWire(f *host.Facts) *hostpb.FactsResponse {
 		})
 	}
 	return out
+}
+
+func lineToWire(l *liveness.Line) *hostpb.Line {
+	if l == nil {
+		return nil
+	}
+	return &hostpb.Line{
+		RoundTrip:       durationpb.New(l.RoundTrip),
+		RecentMinimum:   durationpb.New(l.RecentMinimum),
+		Minimum:         durationpb.New(l.Minimum),
+		Retransmissions: l.Retransmissions,
+		LossPercent:     l.LossPercent,
+	}
+}
+
+func lineFromWire(l *hostpb.Line) *liveness.Line {
+	if l == nil {
+		return nil
+	}
+	return &liveness.Line{
+		RoundTrip:       l.GetRoundTrip().AsDuration(),
+		RecentMinimum:   l.GetRecentMinimum().AsDuration(),
+		Minimum:         l.GetMinimum().AsDuration(),
+		Retransmissions: l.GetRetransmissions(),
+		LossPercent:     l.GetLossPercent(),
+	}
 }
 
 func factsFromWire(f *hostpb.FactsResponse) *host.Facts {
@@ -106,6 +134,7 @@ func factsFromWire(f *hostpb.FactsResponse) *host.Facts {
 		SwapControl:     f.GetSwapControl(),
 		Controllers:     f.GetControllers(),
 		Version:         f.GetVersion(),
+		Line:            lineFromWire(f.GetLine()),
 	}
 	for _, kill := range f.GetOomKills() {
 		out.OOMKills = append(out.OOMKills, host.OOMKill{Sequence: kill.GetSequence(), PID: kill.GetPid(), Process: kill.GetProcess()})

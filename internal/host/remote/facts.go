@@ -46,7 +46,11 @@ func (s *factsService) Facts(ctx context.Context, _ *hostpb.FactsRequest) (*host
 	if err != nil {
 		return nil, grpcutil.ToStatus(err)
 	}
-	return factsToWire(facts), nil
+	response := factsToWire(facts)
+	if conn := connOf(ctx); conn != nil {
+		response.Line = lineToWire(liveness.LineOf(conn.Conn.LocalAddr()))
+	}
+	return response, nil
 }
 
 // runtimeFacts forwards only Version and Status, for a read-only server.

@@ -82,7 +82,7 @@ func Run(ctx context.Context, o *Options) error {
 // check loads the files that run loads, and changes nothing.
 func (o *Options) check(ctx context.Context) error {
 	quiet := slog.New(slog.DiscardHandler)
-	_, accessErr := o.access(func() {}, quiet, serving.NewRegistry())
+	_, accessErr := o.access(func(bool) {}, quiet, serving.NewRegistry())
 	_, policyErr := o.loadPolicy(quiet)
 	_, keyErr := loadOfflineKey(o.OfflineKeyFile)
 	providers, err := imagecredshost.Load(ctx, o.Stack.ImageCredentials(), o.Stack.Clock, quiet)
@@ -98,7 +98,7 @@ func (o *Options) serveClaims(ctx context.Context, upgrade *upgradehost.Service)
 	defer cancel()
 	o.Stack.Upgrade = upgrade
 	if !o.joined() {
-		return o.run(ctx, func() {})
+		return o.run(ctx, func(bool) {})
 	}
 	machine := Machine{Socket: o.Stack.Socket, RootDir: o.Stack.RootDir, PodLogsDir: o.Stack.PodLogsDir, Clock: o.Stack.Clock}
 	membership := machine.Membership()
@@ -109,7 +109,7 @@ func (o *Options) serveClaims(ctx context.Context, upgrade *upgradehost.Service)
 }
 
 // run serves nodes until ctx is canceled. It calls revoked if the node reports that the host's certificate was revoked.
-func (o *Options) run(ctx context.Context, revoked func()) (err error) {
+func (o *Options) run(ctx context.Context, revoked func(replaced bool)) (err error) {
 	logger, registry := o.Stack.Logger, serving.NewRegistry()
 	options := o.Stack
 	options.CRIObserver, options.LinkLogger, options.NetworkRegisterer = cri.NewMetrics(registry), logger.With("link", "containerd"), registry

@@ -12,6 +12,7 @@ import (
 	"net"
 	"os/signal"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -54,7 +55,7 @@ type access struct {
 }
 
 // access loads the certificates and selects the transport: --stdio, --connect or --listen.
-func (o *Options) access(revoked func(), logger *slog.Logger, registry *prometheus.Registry) (*access, error) {
+func (o *Options) access(revoked func(replaced bool), logger *slog.Logger, registry *prometheus.Registry) (*access, error) {
 	if o.Stdio {
 		return &access{}, nil
 	}
@@ -119,7 +120,7 @@ func (o *Options) joined() bool {
 
 // connect returns the transport that dials the node.
 func (o *Options) connect(
-	revoked func(), certificates *link.Certificates, accepted link.Nodes, logger *slog.Logger, registry *prometheus.Registry,
+	revoked func(replaced bool), certificates *link.Certificates, accepted link.Nodes, logger *slog.Logger, registry *prometheus.Registry,
 ) (*access, error) {
 	proxy, err := o.Proxy(o.Connect)
 	if err != nil {
@@ -129,6 +130,7 @@ func (o *Options) connect(
 		logger.Info("Connecting through a proxy", "proxy", proxy.Host)
 	}
 	nodes := &access{}
+	var replaced atomic.Bool
 	options := link.ConnectorOptions{
 		Address:      o.Connect,
 		Certificates: certificates,
@@ -138,11 +140,12 @@ func (o *Options) connect(
 		Clock:        o.Stack.Clock,
 		Logger:       logger,
 		Registerer:   registry,
+		Replaced:     func() { replaced.Store(true) },
 		Revoked: func(ctx context.Context) {
 			if nodes.revoked != nil {
 				nodes.revoked(ctx)
 			}
-			revoked()
+			revoked(replaced.Load())
 		},
 	}
 	var connector *link.Connector

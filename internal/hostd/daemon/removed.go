@@ -29,7 +29,7 @@ type formerNode struct {
 }
 
 // serve implements poolhost.ServeFunc.
-func (n *formerNode) serve(ctx context.Context, revoked func()) error {
+func (n *formerNode) serve(ctx context.Context, revoked func(replaced bool)) error {
 	n.terminated = false
 	return n.options.run(ctx, revoked)
 }

@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/version"
@@ -15,7 +14,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 const (
@@ -53,13 +51,12 @@ func (f Facts) checkAccess() error {
 // check returns the first reason why the machine cannot be a node, or else an optional warning. chosenSocket is set if the user chose the
 // containerd, and hasCNI if that containerd has a pod network.
 func (f Facts) check(chosenSocket, hasCNI bool) (warning, err error) {
-	missing := slices.DeleteFunc([]string{"cpu", "memory", "pids"}, func(name string) bool { return slices.Contains(f.Controllers, name) })
+	missing := diagnostics.MissingControllers(f.Controllers)
 	switch {
 	case olderThan(f.Kernel, minKernel):
 		return nil, fmt.Errorf("this machine runs Linux %s: upgrade the kernel to %s or later", f.Kernel, minKernel)
 	case len(missing) > 0:
-		return nil, fmt.Errorf("the cgroup controllers %s are missing, so pod limits cannot be enforced: %s",
-			strings.Join(missing, ", "), diagnostics.EnableControllers)
+		return nil, errors.New(missing.Text())
 	case f.Kubelet && !chosenSocket:
 		return nil, errors.New("a kubelet runs on this machine, and would stop Tombolo's pods or own their network: " +
 			"stop and disable it, or set --containerd to a separate containerd that has a CNI configuration")
@@ -80,7 +77,7 @@ func (f Facts) checkFirewall(hasCNI bool) error {
 	var warnings []error
 	for _, chain := range f.DroppingChains {
 		if !chain.Managed {
-			warnings = append(warnings, errors.New(networkpb.ForwardingRemedy(chain.Name)))
+			warnings = append(warnings, errors.New(diagnostics.ForwardingBlocked(chain.Name).Text()))
 		}
 	}
 	return errors.Join(warnings...)

@@ -30,7 +30,7 @@ func TestMachineCheck(t *testing.T) {
 		"supported":              {edit: func(*Facts) {}},
 		"unknown kernel version": {edit: func(f *Facts) { f.Kernel = "" }},
 		"old kernel":             {edit: func(f *Facts) { f.Kernel = "4.18.0-553.el8_10.x86_64" }, err: "5.4 or later"},
-		"no memory controller":   {edit: func(f *Facts) { f.Controllers = []string{"cpu", "pids"} }, err: "controllers memory are missing"},
+		"no memory controller":   {edit: func(f *Facts) { f.Controllers = []string{"cpu", "pids"} }, err: "lacks the cgroup controllers memory"},
 		"Raspberry Pi":           {edit: func(f *Facts) { f.Controllers = []string{"cpu", "pids"} }, err: "/boot/firmware/cmdline.txt, and reboot"},
 		"kubelet":                {edit: func(f *Facts) { f.Kubelet = true }, err: "a kubelet runs"},
 		"kubelet, own socket":    {edit: func(f *Facts) { f.Kubelet = true }, chosenSocket: true},

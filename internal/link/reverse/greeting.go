@@ -90,6 +90,8 @@ func parseRejection(text string) rejectedError {
 	reason, code, hasCode := strings.Cut(text, codeSeparator)
 	rejected := rejectedError{reason: safetext.Printable(reason)}
 	switch {
+	case code == codeRevoked && strings.Contains(reason, rejection.ErrReplaced.Error()):
+		rejected.kind = rejection.ErrReplaced
 	case code == codeRevoked:
 		rejected.kind = rejection.ErrRevoked
 	case !hasCode && strings.HasSuffix(reason, rejection.ErrExpired.Error()):

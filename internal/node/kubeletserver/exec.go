@@ -14,6 +14,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/remotecommand"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 )
 
 // streamHandler serves /exec, /attach and /portForward. It connects clients to the runtime's streaming server.
@@ -56,6 +58,10 @@ func isSet(query url.Values, names ...string) bool {
 
 // serveExec runs a command in a container and proxies its streams to the client.
 func (h *streamHandler) serveExec(w http.ResponseWriter, r *http.Request) {
+	if command := r.URL.Query()["command"]; len(command) == 2 && command[0] == diagnostics.TraceCommand {
+		h.serveTrace(w, r, command[1])
+		return
+	}
 	serveStream(h, w, r, "requesting exec from the runtime", h.execRequest, h.o.Runtime.Exec)
 }
 

@@ -22,6 +22,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/protocol/statspb"
 	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
@@ -119,6 +120,8 @@ type Options struct {
 	Debug   kubeletapi.DebugOptions
 	// Status serves /tombolo/status, and Checks, which may be nil, /tombolo/checks.
 	Status, Checks http.HandlerFunc
+	// Trace, which may be nil, serves diagnostics.TraceCommand.
+	Trace func(context.Context, *v1.Pod, diagnostics.TraceRequest) (diagnostics.Findings, error)
 
 	// StreamIdleTimeout closes a stream with no traffic for this long. It defaults to DefaultStreamIdleTimeout.
 	StreamIdleTimeout time.Duration

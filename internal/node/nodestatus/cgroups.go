@@ -4,9 +4,7 @@
 package nodestatus
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	v1 "k8s.io/api/core/v1"
 
@@ -31,16 +29,12 @@ func (c *Config) lacksRequiredControllers(s *machine.State) bool {
 	return len(missingControllers(s)) > 0 && (!c.NoPodCgroups || s.Facts.CgroupVersion == 2)
 }
 
-func missingControllersMessage(s *machine.State) string {
-	return fmt.Sprintf("the host lacks the cgroup controllers %s: %s", strings.Join(missingControllers(s), ", "), diagnostics.EnableControllers)
-}
-
 // reportMissingControllers records an event when the host comes to lack a controller that only some pods need.
 func (c *Controller) reportMissingControllers(s *machine.State) {
 	missing := len(missingControllers(s)) > 0 && !c.opts.Config.lacksRequiredControllers(s)
 	if missing && !c.controllersMissing {
 		c.logger.Warn("The host lacks cgroup controllers", "node", c.opts.Config.Name, "controllers", missingControllers(s))
-		c.Event(v1.EventTypeWarning, reasonControllersMissing, "Containers with limits may not start, because "+missingControllersMessage(s))
+		c.Event(v1.EventTypeWarning, reasonControllersMissing, diagnostics.MissingControllers(s.Facts.Controllers)[0].Sentence())
 	}
 	c.controllersMissing = missing
 }

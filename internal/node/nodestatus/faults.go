@@ -76,7 +76,7 @@ func (c *Config) hostFaults(s *machine.State) []v1.NodeCondition {
 	switch {
 	case c.lacksRequiredControllers(s):
 		blocked.Reason = reasonControllersMissing
-		blocked.Message = missingControllersMessage(s)
+		blocked.Message = diagnostics.MissingControllers(s.Facts.Controllers).Text()
 	case !s.Known() || test == diagnostics.SandboxPending:
 		blocked.Status = v1.ConditionUnknown
 	case test == diagnostics.SandboxFailed:
@@ -84,8 +84,8 @@ func (c *Config) hostFaults(s *machine.State) []v1.NodeCondition {
 		blocked.Message = failure
 	case s.ClockOffset.Abs() > blockingSkew && diagnostics.FalseCondition(s.Runtime, diagnostics.RuntimeAcceptsCertificates) != nil:
 		blocked.Reason = "HostClockWrong"
-		blocked.Message = fmt.Sprintf("the host's clock is off by %s, so it cannot pull images: synchronize the clock (timedatectl set-ntp true)",
-			hostclock.Amount(s.ClockOffset.Round(blockingSkew)))
+		blocked.Message = fmt.Sprintf("the host's clock is off by %s, so it cannot pull images: %s",
+			hostclock.Amount(s.ClockOffset.Round(blockingSkew)), diagnostics.SynchronizeClock)
 	default:
 		return nil
 	}
@@ -113,6 +113,10 @@ func faultConditions(reported, prior []v1.NodeCondition) (out []v1.NodeCondition
 		}
 	}
 	return out
+}
+
+func (c *Controller) reportFinding(f diagnostics.Finding) {
+	c.Event(v1.EventTypeWarning, f.Reason, f.Sentence())
 }
 
 // reportFaults records an event for each fault that has appeared.

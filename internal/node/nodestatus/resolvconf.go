@@ -10,6 +10,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	resolvconfengine "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/engine"
 )
 
@@ -28,6 +29,6 @@ func (c *Controller) reportResolvConf(s *machine.State) {
 		c.Event(v1.EventTypeWarning, "CheckLimitsForResolvConf", problem)
 	}
 	if cri.OnlyLoopback(s.Facts.ResolvConf) {
-		c.Event(v1.EventTypeWarning, "ResolvConfLoopback", "The host's "+resolvConf+" lists only loopback nameservers, which pods cannot reach. Set --resolv-conf to a file with other nameservers.")
+		c.reportFinding(diagnostics.LoopbackNameservers(resolvConf)[0])
 	}
 }

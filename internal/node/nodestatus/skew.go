@@ -4,12 +4,10 @@
 package nodestatus
 
 import (
-	"fmt"
 	"time"
 
-	v1 "k8s.io/api/core/v1"
-
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/util/hostclock"
 )
 
@@ -34,8 +32,6 @@ func (c *Controller) reportSkew(s *machine.State) {
 	was := c.skew
 	c.skew = was.next(s.ClockOffset)
 	if c.skew && !was {
-		c.Event(v1.EventTypeWarning, "HostClockSkew", fmt.Sprintf(
-			"The clock of host %s is %s the cluster's, which affects the pods and the timestamps in their logs; synchronize the host's clock",
-			s.Target, hostclock.Describe(s.ClockOffset.Round(time.Second))))
+		c.reportFinding(diagnostics.HostClock(s.ClockOffset, 0, "the cluster's")[0])
 	}
 }

@@ -10,6 +10,7 @@
 //
 // # Details of the checks
 //
+//   - link also warns of a slow or lossy line. A running node then measures the traffic of its pods.
 //   - versions fails for a host that is too old for this node. The other checks of the host are then skipped.
 //   - network tests the cluster network from a temporary network namespace. It reports a host that denies the inbound connections that the
 //     flags ask for, and warns if the host's resolv.conf lists only loopback nameservers, which pods cannot reach. It lists the networking

@@ -16,20 +16,12 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
-	"github.com/tombolo-dev/tombolo/internal/util/hostclock"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
-const (
-	// Clock skew above skewWarning is noticeable in timestamps. Above skewFailure, newly issued tokens and certificates are rejected,
-	// and the node emits an event.
-	skewWarning = 2 * time.Second
-	skewFailure = hostclock.Threshold
-)
-
 // Evaluate turns the observed data into findings, in the order of the checks.
-func Evaluate(o *Observed) []diagnostics.Finding {
+func Evaluate(o *Observed) diagnostics.Findings {
 	findings := slices.Concat(evaluateLink(o), evaluateHost(o))
 	for _, c := range o.Certificates {
 		findings = append(findings, evaluateCertificate(c, o.Now)...)
@@ -44,7 +36,7 @@ func Evaluate(o *Observed) []diagnostics.Finding {
 	return append(findings, evaluateCluster(o)...)
 }
 
-func evaluateHost(o *Observed) []diagnostics.Finding {
+func evaluateHost(o *Observed) diagnostics.Findings {
 	switch {
 	case o.Machine == nil && o.LinkErr != nil:
 		const why = "the host is unreachable"
@@ -60,7 +52,8 @@ func evaluateHost(o *Observed) []diagnostics.Finding {
 	}
 	return slices.Concat(
 		evaluateVersions(o),
-		evaluateClock(o),
+		evaluateLine(o.Machine.Line, o.traffic),
+		diagnostics.HostClock(o.Machine.Clock.Sub(o.MachineAt), o.RoundTrip/2, "this machine's"),
 		evaluateRuntime(o),
 		evaluateAgents(o),
 		evaluateCgroups(o.Machine),
@@ -70,14 +63,14 @@ func evaluateHost(o *Observed) []diagnostics.Finding {
 	)
 }
 
-func skipMachineChecks(why string) (findings []diagnostics.Finding) {
+func skipMachineChecks(why string) (findings diagnostics.Findings) {
 	for _, check := range []diagnostics.Check{checkClock, checkRuntime, checkImages, checkNetwork, checkCgroups, checkDisk} {
 		findings = append(findings, check.Skip(why)...)
 	}
 	return findings
 }
 
-func evaluateLink(o *Observed) []diagnostics.Finding {
+func evaluateLink(o *Observed) diagnostics.Findings {
 	if o.Untried {
 		return checkLink.Fail(o.LinkErr.Error(), "fix this error first: no connection to the host was attempted")
 	}
@@ -135,27 +128,11 @@ func sshCommand(address string) string {
 	return "-p " + port + " " + host
 }
 
-func evaluateVersions(o *Observed) []diagnostics.Finding {
+func evaluateVersions(o *Observed) diagnostics.Findings {
 	if o.Machine.Version == o.Version {
 		return checkVersions.OK(fmt.Sprintf("node and host both run tombolo %s", o.Version))
 	}
 	return checkVersions.Warn(
 		fmt.Sprintf("version skew: tombolo is %s here and %s on the host; the versions are compatible", o.Version, o.Machine.Version),
 		"install the same version on both ends, in either order; pods keep running during the upgrade")
-}
-
-func evaluateClock(o *Observed) []diagnostics.Finding {
-	offset := o.Machine.Clock.Sub(o.MachineAt)
-	// The host may have read its clock at any time during the round trip.
-	certain := max(0, offset.Abs()-o.RoundTrip/2)
-	message := fmt.Sprintf("the host's clock is %s this machine's", hostclock.Describe(offset))
-	const remedy = "enable NTP on both machines (timedatectl set-ntp true): clock skew breaks token and certificate validation and distorts timestamps in logs"
-	switch {
-	case certain > skewFailure:
-		return checkClock.Fail(message, remedy)
-	case certain > skewWarning:
-		return checkClock.Warn(message, remedy)
-	default:
-		return checkClock.OK(message)
-	}
 }

@@ -20,7 +20,7 @@ const (
 	lifetimeDivisor = 5
 )
 
-func evaluateCertificate(c Certificate, now time.Time) []diagnostics.Finding {
+func evaluateCertificate(c Certificate, now time.Time) diagnostics.Findings {
 	if c.Err != nil {
 		return checkCertificates.Fail(fmt.Sprintf("%s: %v", c.What, c.Err), c.Remedy)
 	}
@@ -60,12 +60,12 @@ func verify(c Certificate, now time.Time) error {
 	return err
 }
 
-func evaluateAPI(o *Observed) []diagnostics.Finding {
+func evaluateAPI(o *Observed) diagnostics.Findings {
 	if len(o.Identities) == 0 {
 		const why = "no API server credentials: set --kubeconfig or --bootstrap-kubeconfig"
 		return slices.Concat(checkAPI.Skip(why), checkPermissions.Skip(why))
 	}
-	var findings []diagnostics.Finding
+	var findings diagnostics.Findings
 	haveNodeCredential := slices.ContainsFunc(o.Identities, func(id Identity) bool { return id.Node && id.Err == nil })
 	for _, id := range o.Identities {
 		if haveNodeCredential && !id.Node && errdefs.IsUnauthorized(id.Err) {
@@ -78,7 +78,7 @@ func evaluateAPI(o *Observed) []diagnostics.Finding {
 	return findings
 }
 
-func evaluateIdentity(node string, id Identity) []diagnostics.Finding {
+func evaluateIdentity(node string, id Identity) diagnostics.Findings {
 	if id.Err != nil {
 		remedy := "check that the server address in the kubeconfig is correct and reachable from this machine, and that its CA is the cluster's"
 		switch {
@@ -103,7 +103,7 @@ func evaluateIdentity(node string, id Identity) []diagnostics.Finding {
 	return findings
 }
 
-func evaluatePermission(id Identity, a Answer) []diagnostics.Finding {
+func evaluatePermission(id Identity, a Answer) diagnostics.Findings {
 	switch {
 	case a.Err != nil:
 		return checkPermissions.Fail(fmt.Sprintf("failed to check whether %s can %s: %v", id.User, a.Right, a.Err), "try again")

@@ -16,8 +16,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
-const networkRemedy = "install a CNI configuration in /etc/cni/net.d and its plugins in /opt/cni/bin on the host; until then only hostNetwork pods can run"
-
 // testedRuntime is the container runtime that Tombolo is tested with.
 const testedRuntime = "containerd"
 
@@ -26,11 +24,11 @@ func (o *Observed) runtimeRemedy() string {
 	if !o.live {
 		return "check systemctl status containerd and journalctl -u containerd on the host"
 	}
-	return "read containerd's journal, which kubectl tombolo status prints for this node; " +
+	return "read containerd's journal, which kubectl tombolo status " + o.Node + " --all prints; " +
 		"to restart containerd, run: kubectl tombolo restart " + o.Node
 }
 
-func evaluateRuntime(o *Observed) []diagnostics.Finding {
+func evaluateRuntime(o *Observed) diagnostics.Findings {
 	if o.LinkErr != nil {
 		const why = "the container runtime is unreachable"
 		return slices.Concat(checkRuntime.Skip(why), checkImages.Skip(why), checkNetwork.Skip(why))
@@ -66,7 +64,7 @@ func evaluateRuntime(o *Observed) []diagnostics.Finding {
 }
 
 // evaluateWatchdog reports the conditions that the host adds to the runtime's status. Their messages have the remedy.
-func evaluateWatchdog(status *runtimeapi.StatusResponse) (findings []diagnostics.Finding) {
+func evaluateWatchdog(status *runtimeapi.StatusResponse) (findings diagnostics.Findings) {
 	if test, message := diagnostics.SandboxTestOf(status); test == diagnostics.SandboxFailed {
 		const remedy = "the host repeats its test, and the Node takes pods again once the test passes"
 		findings = append(findings, checkRuntime.Fail(safetext.Excerpt(message), remedy)...)
@@ -77,7 +75,7 @@ func evaluateWatchdog(status *runtimeapi.StatusResponse) (findings []diagnostics
 	return findings
 }
 
-func evaluateRuntimeVersion(v *runtimeapi.VersionResponse) []diagnostics.Finding {
+func evaluateRuntimeVersion(v *runtimeapi.VersionResponse) diagnostics.Findings {
 	message := fmt.Sprintf("%s %s, CRI %s", v.GetRuntimeName(), v.GetRuntimeVersion(), v.GetRuntimeApiVersion())
 	version, tested := strings.TrimPrefix(v.GetRuntimeVersion(), "v"), v.GetRuntimeName() == testedRuntime
 	switch {
@@ -105,21 +103,10 @@ func condition(status *runtimeapi.StatusResponse, kind string) string {
 	return "the runtime does not report " + kind
 }
 
-// The cgroup controllers that enforce pod resource limits, and those that only a few pods need.
-var (
-	neededControllers = []string{"cpu", "memory", "pids"}
-	usefulControllers = []string{"cpuset", "hugetlb", "io"}
-)
-
-const (
-	controllersRemedy      = "enable them at boot and check that systemd delegates them"
-	memoryControllerRemedy = controllersRemedy + "; " + diagnostics.RaspberryPiRemedy
-)
-
-// missingControllers returns those of names that the host lacks. A host without huge pages needs no hugetlb controller.
-func missingControllers(f *host.Facts, names []string) (missing []string) {
+// missingOptionalControllers returns the absent cgroup controllers that only a few pods need. A host without huge pages needs no hugetlb.
+func missingOptionalControllers(f *host.Facts) (missing []string) {
 	hasHugePages := slices.ContainsFunc(f.HugePages, func(pages host.HugePages) bool { return pages.Count > 0 })
-	for _, name := range names {
+	for _, name := range []string{"cpuset", "hugetlb", "io"} {
 		if name == "hugetlb" && !hasHugePages {
 			continue
 		}
@@ -133,8 +120,8 @@ func missingControllers(f *host.Facts, names []string) (missing []string) {
 	return missing
 }
 
-func evaluateCgroups(f *host.Facts) []diagnostics.Finding {
-	var findings []diagnostics.Finding
+func evaluateCgroups(f *host.Facts) diagnostics.Findings {
+	var findings diagnostics.Findings
 	if f.CgroupVersion != 2 {
 		findings = append(findings, checkCgroups.Warn(fmt.Sprintf("the host uses cgroup v%d", f.CgroupVersion),
 			"boot with systemd.unified_cgroup_hierarchy=1: cgroup v1 lacks memory protection and proper swap limits, and Kubernetes is phasing it out")...)
@@ -143,21 +130,15 @@ func evaluateCgroups(f *host.Facts) []diagnostics.Finding {
 		findings = append(findings, checkCgroups.Warn("the container runtime does not report its cgroup driver, so pod cgroups are not created",
 			"use containerd 1.6 or later with a runc runtime, or see the runtime check")...)
 	}
-	needed := missingControllers(f, neededControllers)
-	remedy := controllersRemedy
-	if slices.Contains(needed, "memory") {
-		remedy = memoryControllerRemedy
-	}
-	switch useful := missingControllers(f, usefulControllers); {
+	switch needed, useful := diagnostics.MissingControllers(f.Controllers), missingOptionalControllers(f); {
 	case len(f.Controllers) == 0:
 		findings = append(findings, checkCgroups.Warn("the host does not report its cgroup controllers",
 			"check that /sys/fs/cgroup is mounted on the host")...)
 	case len(needed) > 0:
-		findings = append(findings, checkCgroups.Fail(
-			"missing cgroup controllers "+strings.Join(needed, ", ")+": pod limits cannot be enforced", remedy)...)
+		findings = append(findings, needed...)
 	case len(useful) > 0:
 		findings = append(findings, checkCgroups.Warn(
-			"missing cgroup controllers "+strings.Join(useful, ", ")+": only a few pods need them", remedy)...)
+			"missing cgroup controllers "+strings.Join(useful, ", ")+": only a few pods need them", "enable them at boot and check that systemd delegates them")...)
 	}
 	if len(findings) == 0 {
 		findings = append(findings, checkCgroups.OK(
@@ -169,7 +150,7 @@ func evaluateCgroups(f *host.Facts) []diagnostics.Finding {
 // headroom is the margin above a DiskPressure threshold within which the disk check warns.
 const headroom = 0.05
 
-func evaluateDisk(f *host.Facts) []diagnostics.Finding {
+func evaluateDisk(f *host.Facts) diagnostics.Findings {
 	return slices.Concat(
 		evaluateFilesystem(f.Filesystem(host.NodeFS), "nodefs (pods and volumes)", host.EvictNodeFS),
 		evaluateFilesystem(f.Filesystem(host.ImageFS), "imagefs (images)", host.EvictImageFS),
@@ -177,7 +158,7 @@ func evaluateDisk(f *host.Facts) []diagnostics.Finding {
 }
 
 // evaluateFilesystem checks one filesystem. need is the fraction of free space below which the kubelet reports DiskPressure.
-func evaluateFilesystem(fs *host.Filesystem, what string, need float64) []diagnostics.Finding {
+func evaluateFilesystem(fs *host.Filesystem, what string, need float64) diagnostics.Findings {
 	if fs == nil {
 		return checkDisk.Warn("no filesystem stats for "+what, "see the runtime check and the log of tombolo host")
 	}

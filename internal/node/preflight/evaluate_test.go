@@ -70,7 +70,7 @@ func identity() Identity {
 }
 
 // problems are the findings that are neither fine nor skipped.
-func problems(o *Observed) (out []diagnostics.Finding) {
+func problems(o *Observed) (out diagnostics.Findings) {
 	for _, f := range Evaluate(o) {
 		if f.Status == diagnostics.Warning || f.Status == diagnostics.Failed {
 			out = append(out, f)
@@ -122,7 +122,7 @@ func TestEachProblemIsOneFindingWithARemedy(t *testing.T) {
 		}, checkCgroups, diagnostics.Warning, "cgroup v1", "unified_cgroup_hierarchy"},
 		"no driver": {func(o *Observed) { o.Machine.CgroupDriver = "" }, checkCgroups, diagnostics.Warning, "cgroup driver", "containerd"},
 		"no memory limits": {
-			func(o *Observed) { o.Machine.Controllers[4] = "misc" }, checkCgroups, diagnostics.Failed, "missing cgroup controllers memory",
+			func(o *Observed) { o.Machine.Controllers[4] = "misc" }, checkCgroups, diagnostics.Failed, "lacks the cgroup controllers memory",
 			"append cgroup_enable=memory cgroup_memory=1 to the line in /boot/firmware/cmdline.txt, and reboot",
 		},
 		"no huge page limits": {func(o *Observed) {

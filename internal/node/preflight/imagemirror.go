@@ -39,7 +39,7 @@ func observeImageMirror(ctx context.Context, conn *hostconn.Connection, viaClust
 }
 
 // evaluate reports problems as warnings, because the host still pulls directly.
-func (m *imageMirror) evaluate() []diagnostics.Finding {
+func (m *imageMirror) evaluate() diagnostics.Findings {
 	const direct = "the host cannot pull images through the cluster: "
 	switch {
 	case m == nil:

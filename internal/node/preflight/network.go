@@ -24,8 +24,6 @@ import (
 	"github.com/tombolo-dev/tombolo/provider/check"
 )
 
-const podCIDRRemedy = "set another --pod-cidr or --pod-network-pool"
-
 // observedNetwork is the state of the host's network. host is nil if the host was not asked, or failed with err.
 type observedNetwork struct {
 	settings     netconfig.Settings
@@ -93,13 +91,16 @@ func (n *observedNetwork) observeAPI(ctx context.Context, credentials []credenti
 }
 
 // evaluate returns the network findings. notReady is why the runtime's NetworkReady condition is not true, or "".
-func (n *observedNetwork) evaluate(notReady string) []diagnostics.Finding {
-	var findings []diagnostics.Finding
+func (n *observedNetwork) evaluate(notReady string) diagnostics.Findings {
+	var findings diagnostics.Findings
 	if n.host == nil {
 		findings = append(findings, evaluateNetworkReady(notReady)...)
 	} else {
 		d := n.settings.Decide(n.host)
-		findings = slices.Concat(n.evaluatePodNetwork(d, notReady), n.evaluateDataPath(d), n.evaluateInbound(d), n.evaluateEnforcement(d), n.evaluateDNS())
+		findings = slices.Concat(n.evaluatePodNetwork(d, notReady), n.evaluateDataPath(d), n.evaluateInbound(d), n.evaluateEnforcement(d))
+		if n.noDNS {
+			findings = append(findings, diagnostics.NoClusterDNS()...)
+		}
 		if d.BuiltIn || d.NoClusterNetwork == "" {
 			findings = slices.Concat(findings, n.evaluateOverlaps(d), n.evaluateForwarding())
 		}
@@ -114,14 +115,14 @@ func (n *observedNetwork) evaluate(notReady string) []diagnostics.Finding {
 	return findings
 }
 
-func evaluateNetworkReady(notReady string) []diagnostics.Finding {
+func evaluateNetworkReady(notReady string) diagnostics.Findings {
 	if notReady != "" {
-		return checkNetwork.Fail("the pod network is not ready: "+notReady, networkRemedy)
+		return checkNetwork.Fail("the pod network is not ready: "+notReady, diagnostics.InstallCNI)
 	}
 	return checkNetwork.OK("the pod network (CNI) is ready")
 }
 
-func (n *observedNetwork) evaluatePodNetwork(d netconfig.Decision, notReady string) []diagnostics.Finding {
+func (n *observedNetwork) evaluatePodNetwork(d netconfig.Decision, notReady string) diagnostics.Findings {
 	installed := n.host.GetPodNetwork() == networkpb.PodNetwork_POD_NETWORK_BUILT_IN
 	switch missing := n.host.GetMissingPlugins(); {
 	case len(missing) > 0:
@@ -133,8 +134,7 @@ func (n *observedNetwork) evaluatePodNetwork(d netconfig.Decision, notReady stri
 		return checkNetwork.Fail(fmt.Sprintf("the CNI configuration needs plugins that are missing from %s: %s",
 			strings.Join(n.host.GetBinDirs(), ", "), strings.Join(missing, ", ")), remedy)
 	case d.NoPodNetwork != "":
-		return checkNetwork.Fail(
-			"the host has no CNI configuration, and the built-in pod network cannot be installed: "+d.NoPodNetwork, networkRemedy)
+		return diagnostics.NoPodNetwork(d.NoPodNetwork)
 	case installed && n.host.GetInstallProblem() != "":
 		return checkNetwork.Fail("the built-in pod network cannot work: "+n.host.GetInstallProblem(), "fix this on the host")
 	case d.BuiltIn && !installed:
@@ -146,16 +146,12 @@ func (n *observedNetwork) evaluatePodNetwork(d netconfig.Decision, notReady stri
 	}
 }
 
-func (n *observedNetwork) evaluateDataPath(d netconfig.Decision) []diagnostics.Finding {
+func (n *observedNetwork) evaluateDataPath(d netconfig.Decision) diagnostics.Findings {
 	switch {
 	case d.Unexpected && n.host.GetInstallProblem() != "":
 		return nil // the pod network has failed, and turning the cluster network off would not help
 	case d.Unexpected:
-		report := checkNetwork.Warn
-		if n.settings.Mode == netconfig.On {
-			report = checkNetwork.Fail
-		}
-		return report("pods cannot reach the cluster: "+d.NoClusterNetwork, "fix this on the host, or set --cluster-network=off")
+		return diagnostics.NoClusterNetwork(d.NoClusterNetwork, n.settings.Mode == netconfig.On)
 	case d.NoClusterNetwork != "":
 		return nil
 	case n.selfTestErr != nil:
@@ -167,12 +163,9 @@ func (n *observedNetwork) evaluateDataPath(d netconfig.Decision) []diagnostics.F
 }
 
 // evaluateInbound reports what keeps the connections that the flags ask for from the host's pods.
-func (n *observedNetwork) evaluateInbound(d netconfig.Decision) []diagnostics.Finding {
+func (n *observedNetwork) evaluateInbound(d netconfig.Decision) diagnostics.Findings {
 	const prefix = "the gateway and --expose cannot reach pods: "
 	s := &n.settings
-	outsidePool := func(cidr netip.Prefix) bool {
-		return !networkpb.Covers(netconfig.WholePool(s.Pool), cidr)
-	}
 	report := checkNetwork.Warn // all nodes of a Helm release accept the gateway, also those that do not need it
 	if n.exposes {
 		report = checkNetwork.Fail
@@ -184,16 +177,17 @@ func (n *observedNetwork) evaluateInbound(d netconfig.Decision) []diagnostics.Fi
 		return report(prefix+"the host has its own CNI configuration", "remove it to get the built-in pod network, or route its pod CIDR")
 	case d.NoClusterNetwork != "":
 		return report(prefix+d.NoClusterNetwork, "turn the cluster network on")
-	case !n.host.GetAcceptsInbound():
-		return report(prefix+"the host accepts no inbound connections", "set allow.network.inbound in the host policy")
-	case s.Gateway.Name != "" && slices.ContainsFunc(s.PodCIDRs, outsidePool):
-		return checkNetwork.Warn("the gateway cannot reach pods: --pod-cidr is outside --pod-network-pool", podCIDRRemedy)
-	default:
-		return checkNetwork.OK("the host accepts inbound connections to its pods")
 	}
+	switch obstacle := s.Inbound(n.host.GetAcceptsInbound(), s.PodCIDRs).Obstacle(); {
+	case !n.host.GetAcceptsInbound():
+		return report(prefix+obstacle[0].Message, obstacle[0].Remedy)
+	case s.Gateway.Name != "" && obstacle != nil:
+		return obstacle
+	}
+	return checkNetwork.OK("the host accepts inbound connections to its pods")
 }
 
-func (n *observedNetwork) evaluateEnforcement(d netconfig.Decision) []diagnostics.Finding {
+func (n *observedNetwork) evaluateEnforcement(d netconfig.Decision) diagnostics.Findings {
 	switch {
 	case !d.NetworkPolicy || d.BuiltIn:
 		return nil
@@ -206,7 +200,7 @@ func (n *observedNetwork) evaluateEnforcement(d netconfig.Decision) []diagnostic
 	}
 }
 
-func (n *observedNetwork) evaluateOverlaps(d netconfig.Decision) (findings []diagnostics.Finding) {
+func (n *observedNetwork) evaluateOverlaps(d netconfig.Decision) (findings diagnostics.Findings) {
 	subnets, subnetsErr := networkpb.Parse(n.host.GetSubnets(), netip.ParsePrefix)
 	podCIDRs, podErr := networkpb.Parse(n.host.GetPodCidrs(), netip.ParsePrefix)
 	if err := cmp.Or(subnetsErr, podErr); err != nil {
@@ -234,16 +228,16 @@ func (n *observedNetwork) evaluateOverlaps(d netconfig.Decision) (findings []dia
 }
 
 // podOverlaps compares the pod CIDRs and the pool with others, which what describes.
-func podOverlaps(podCIDRs, pool []netip.Prefix, what string, others []netip.Prefix) (findings []diagnostics.Finding) {
+func podOverlaps(podCIDRs, pool []netip.Prefix, what string, others []netip.Prefix) (findings diagnostics.Findings) {
 	for cidr, other := range overlaps(podCIDRs, others) {
-		findings = append(findings, checkNetwork.Fail(fmt.Sprintf("pod CIDR %s overlaps %s %s", cidr, what, other), podCIDRRemedy)...)
+		findings = append(findings, checkNetwork.Fail(fmt.Sprintf("pod CIDR %s overlaps %s %s", cidr, what, other), diagnostics.ChangePodCIDR)...)
 	}
 	for cidr, other := range overlaps(pool, others) {
 		message := fmt.Sprintf("--pod-network-pool %s overlaps %s %s", cidr, what, other)
 		if other.Bits() <= cidr.Bits() {
-			findings = append(findings, checkNetwork.Fail(message+", which leaves no block to claim", podCIDRRemedy)...)
+			findings = append(findings, checkNetwork.Fail(message+", which leaves no block to claim", diagnostics.ChangePodCIDR)...)
 		} else {
-			findings = append(findings, checkNetwork.Warn(message+", so the node skips those blocks", podCIDRRemedy)...)
+			findings = append(findings, checkNetwork.Warn(message+", so the node skips those blocks", diagnostics.ChangePodCIDR)...)
 		}
 	}
 	return findings
@@ -262,13 +256,12 @@ func overlaps(left, right []netip.Prefix) iter.Seq2[netip.Prefix, netip.Prefix] 
 	}
 }
 
-func (n *observedNetwork) evaluateForwarding() (findings []diagnostics.Finding) {
+func (n *observedNetwork) evaluateForwarding() (findings diagnostics.Findings) {
 	for _, chain := range n.host.GetDroppingChains() {
 		if chain.GetManaged() {
 			findings = append(findings, checkNetwork.OK(fmt.Sprintf("the host's firewall chain %q drops or rejects forwarded packets, and Tombolo adds accept rules for its pods", chain.GetName()))...)
 		} else {
-			findings = append(findings, checkNetwork.Fail(
-				fmt.Sprintf("forwarding is restricted by %q", chain.GetName()), networkpb.ForwardingRemedy(chain.GetName()))...)
+			findings = append(findings, diagnostics.ForwardingBlocked(chain.GetName())...)
 		}
 	}
 	return findings

@@ -83,7 +83,7 @@ func listAgentPods(ctx context.Context, c credential, node string) (found []netw
 }
 
 // evaluateAgents reports the networking agents whose pods can be scheduled to the node.
-func evaluateAgents(o *Observed) (findings []diagnostics.Finding) {
+func evaluateAgents(o *Observed) (findings diagnostics.Findings) {
 	if o.cluster == nil {
 		return nil
 	}

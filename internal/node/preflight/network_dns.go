@@ -9,7 +9,6 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
 
@@ -34,12 +33,4 @@ func listDNSCandidates(ctx context.Context, c credential) (all []*v1.Service, er
 		}
 	}
 	return all, nil
-}
-
-func (n *observedNetwork) evaluateDNS() []diagnostics.Finding {
-	if !n.noDNS {
-		return nil
-	}
-	return checkNetwork.Warn(
-		"the cluster has no DNS Service, so pods use the host's nameservers and cannot resolve Services", services.NoDNSRemedy)
 }

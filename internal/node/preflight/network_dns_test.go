@@ -12,6 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 func TestMissingDNSServiceIsAWarning(t *testing.T) {
@@ -27,7 +31,9 @@ func TestMissingDNSServiceIsAWarning(t *testing.T) {
 		}
 	}
 	n := observedNetwork{noDNS: lacksDNSService(t.Context(), []credential{{Interface: denied}, {Interface: fake.NewClientset()}})}
-	if got := n.evaluateDNS(); len(got) != 1 || !strings.Contains(got[0].Remedy, "--cluster-dns") {
+	n.host = &networkpb.InspectResponse{PodNetwork: networkpb.PodNetwork_POD_NETWORK_EXTERNAL}
+	n.settings.Mode = netconfig.Off
+	if got := n.evaluate("").With(diagnostics.Warning); len(got) != 1 || !strings.Contains(got[0].Remedy, "--cluster-dns") {
 		t.Errorf("without a DNS Service, the findings are %+v", got)
 	}
 }

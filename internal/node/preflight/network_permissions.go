@@ -150,7 +150,7 @@ func (need networkNeed) review(ctx context.Context, credentials []credential) (f
 	return first
 }
 
-func (a networkAccess) evaluate() []diagnostics.Finding {
+func (a networkAccess) evaluate() diagnostics.Findings {
 	switch {
 	case a.err != nil:
 		return checkPermissions.Fail(fmt.Sprintf("failed to check whether %s can %s: %v", a.user, describe(a.permissions), a.err), "try again")

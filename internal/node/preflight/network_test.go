@@ -70,7 +70,7 @@ func TestNetworkFindings(t *testing.T) {
 			[]string{install, dataPath, "ip6tables -t mangle -I FORWARD -i tombolo0 -j ACCEPT"}},
 		{"built-in, not ready", "broken", []edit{builtIn}, []string{"failed: the pod network is not ready: broken", dataPath}},
 		{"failed self-test", "no CNI", []edit{func(n *observedNetwork) { n.selfTestErr = errors.New("boom") }}, []string{install, "failed: the data path test failed: boom"}},
-		{"dropping chains", "no CNI", []edit{chains}, []string{install, dataPath, `ok: the host's firewall chain "ip filter FORWARD"`, `failed: forwarding is restricted by "inet fw forward" -> ` + networkpb.ForwardingRemedy("inet fw forward")}},
+		{"dropping chains", "no CNI", []edit{chains}, []string{install, dataPath, `ok: the host's firewall chain "ip filter FORWARD"`, `failed: the host's firewall chain "inet fw forward" drops or rejects forwarded packets, so pods may not reach the internet -> add the rules`}},
 		{"subnet in the pool", "no CNI", []edit{subnet("10.251.7.0/24")}, []string{install, dataPath, "warning: --pod-network-pool 10.251.0.0/16 overlaps the host's subnet 10.251.7.0/24"}},
 		{"pool in a Service CIDR", "no CNI", []edit{func(n *observedNetwork) { n.settings.Pool = cidr("10.96.0.0/16") }}, []string{install, dataPath, "failed: --pod-network-pool 10.96.0.0/16 overlaps Service CIDR 10.96.0.0/12"}},
 		{"pod CIDR instead of the pool", "no CNI", []edit{podCIDR("10.251.7.0/24"), subnet("10.251.0.0/16")}, []string{install, dataPath, "failed: pod CIDR 10.251.7.0/24 overlaps the host's subnet 10.251.0.0/16"}},

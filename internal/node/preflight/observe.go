@@ -103,6 +103,9 @@ func observeConnection(ctx context.Context, o *check.Options, conn *hostconn.Con
 		out.Status, out.StatusErr = runtime.Status(ctx)
 		_, out.ImagesErr = runtime.ListImages(ctx)
 		out.network = observeNetwork(ctx, o, networkpb.NewNetworkServiceClient(conn.Extensions))
+		if out.live && isSlow(out.Machine.Line) {
+			out.traffic = observeTraffic(ctx, runtimeapi.NewRuntimeServiceClient(conn.CRI), o.Clock)
+		}
 	} else if out.Target.Scheme == link.SchemeUnix {
 		out.LinkErr = conn.Err() // with unix://, facts are read in-process and succeed even if the socket is down
 	}
@@ -173,6 +176,8 @@ type Observed struct {
 	mirror     *imageMirror
 	plugins    *pluginSupport
 	offline    observedOffline
+	// traffic holds the pods' bit/s on a slow line.
+	traffic map[string]float64
 
 	Certificates []Certificate
 	// Exposed lists the private keys that all users of this machine can access.

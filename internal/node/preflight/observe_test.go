@@ -84,7 +84,7 @@ func observe(t *testing.T, o check.Options) *Observed {
 	return Observe(t.Context(), o)
 }
 
-func find(o *Observed, check diagnostics.Check) (out []diagnostics.Finding) {
+func find(o *Observed, check diagnostics.Check) (out diagnostics.Findings) {
 	for _, f := range Evaluate(o) {
 		if f.Check == check {
 			out = append(out, f)

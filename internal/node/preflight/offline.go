@@ -48,7 +48,7 @@ func observeOffline(ctx context.Context, o *check.Options, target link.Target, c
 }
 
 // evaluate returns no finding if neither end asks for offline operation.
-func (o observedOffline) evaluate() (findings []diagnostics.Finding) {
+func (o observedOffline) evaluate() (findings diagnostics.Findings) {
 	switch {
 	case !o.node.Enabled && o.host == nil:
 		return nil
@@ -57,7 +57,7 @@ func (o observedOffline) evaluate() (findings []diagnostics.Finding) {
 			"start tombolo node with --offline (chart: offline.enabled of the node or pool); without it, the node erases the host's checkpoint")
 	case o.err != nil:
 		return checkOffline.Fail(fmt.Sprintf("failed to get the host's offline settings: %v", o.err),
-			"check the log of tombolo host, which kubectl tombolo status NODE prints")
+			"check the log of tombolo host, which kubectl tombolo status NODE --all prints")
 	case o.host == nil:
 		return mismatchFinding(checkOffline.Fail, offlinenode.NotOffered())
 	}
@@ -72,6 +72,6 @@ func (o observedOffline) evaluate() (findings []diagnostics.Finding) {
 }
 
 // mismatchFinding starts the message in lower case, like the other findings.
-func mismatchFinding(report func(message, remedy string) []diagnostics.Finding, m offlinenode.Mismatch) []diagnostics.Finding {
+func mismatchFinding(report func(message, remedy string) diagnostics.Findings, m offlinenode.Mismatch) diagnostics.Findings {
 	return report(strings.ToLower(m.Effect[:1])+m.Effect[1:], m.Remedy)
 }

@@ -23,7 +23,7 @@ import (
 )
 
 // requireFindings compares each finding, as "status message -> remedy", with a part of that text.
-func requireFindings(t *testing.T, got []diagnostics.Finding, want ...string) {
+func requireFindings(t *testing.T, got diagnostics.Findings, want ...string) {
 	t.Helper()
 	if len(got) != len(want) {
 		t.Fatalf("got %+v, want %q", got, want)

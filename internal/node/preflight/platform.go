@@ -55,7 +55,7 @@ func (c *observedCluster) labels() map[string]string {
 	return labels
 }
 
-func evaluateCluster(o *Observed) []diagnostics.Finding {
+func evaluateCluster(o *Observed) diagnostics.Findings {
 	c := o.cluster
 	if c == nil {
 		return nil // the api check reports the cause
@@ -67,7 +67,7 @@ func evaluateCluster(o *Observed) []diagnostics.Finding {
 }
 
 // evaluateServing reports what keeps the node from a serving certificate that the API server accepts.
-func (c *observedCluster) evaluateServing(platform string) []diagnostics.Finding {
+func (c *observedCluster) evaluateServing(platform string) diagnostics.Findings {
 	want, verifies := servingSigners[platform]
 	remedy := fmt.Sprintf("set the chart values platform=%s and identity.approver.enabled=true, or set --rotate-server-certificates and --serving-signer-name=%s", platform, want)
 	builtIn := c.ServingSigner == certificatesv1.KubeletServingSignerName
@@ -93,7 +93,7 @@ func (c *observedCluster) evaluateServing(platform string) []diagnostics.Finding
 }
 
 // evaluateProviderID warns if the platform's cloud controller would delete the Node during an outage.
-func (c *observedCluster) evaluateProviderID(platform string) []diagnostics.Finding {
+func (c *observedCluster) evaluateProviderID(platform string) diagnostics.Findings {
 	if platform != platforms.EKS && platform != platforms.GKE && platform != platforms.AKS {
 		return nil
 	}
@@ -109,7 +109,7 @@ func (c *observedCluster) evaluateProviderID(platform string) []diagnostics.Find
 }
 
 // evaluateClusterAutoscaler warns on GKE, where Google runs cluster-autoscaler in a version that the cluster cannot read.
-func evaluateClusterAutoscaler(platform string) []diagnostics.Finding {
+func evaluateClusterAutoscaler(platform string) diagnostics.Findings {
 	if platform != platforms.GKE {
 		return nil
 	}
@@ -119,7 +119,7 @@ func evaluateClusterAutoscaler(platform string) []diagnostics.Finding {
 }
 
 // evaluateQuirks reports the requirements that only one platform has.
-func (c *observedCluster) evaluateQuirks(platform string, identities []Identity) []diagnostics.Finding {
+func (c *observedCluster) evaluateQuirks(platform string, identities []Identity) diagnostics.Findings {
 	switch platform {
 	case platforms.AKS:
 		if c.labels()[labelAzureManaged] != "false" {
@@ -145,7 +145,7 @@ func (c *observedCluster) evaluateQuirks(platform string, identities []Identity)
 	return nil
 }
 
-func (c *observedCluster) evaluateTopology() []diagnostics.Finding {
+func (c *observedCluster) evaluateTopology() diagnostics.Findings {
 	if zone := c.labels()[v1.LabelTopologyZone]; zone != "" {
 		return checkTopology.OK("the Node is in zone " + zone)
 	}

@@ -29,7 +29,7 @@ func observePlugins(ctx context.Context, conn *hostconn.Connection) *pluginSuppo
 }
 
 // evaluatePlugins never fails the check, because a node without plugins runs all other pods.
-func evaluatePlugins(support *pluginSupport) []diagnostics.Finding {
+func evaluatePlugins(support *pluginSupport) diagnostics.Findings {
 	if support == nil {
 		return nil
 	}

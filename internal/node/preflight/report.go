@@ -13,11 +13,11 @@ import (
 const (
 	checkLink                           = diagnostics.CheckLink
 	checkVersions     diagnostics.Check = "versions"
-	checkClock        diagnostics.Check = "clock"
+	checkClock                          = diagnostics.CheckClock
 	checkRuntime      diagnostics.Check = "runtime"
 	checkImages       diagnostics.Check = "images"
-	checkNetwork      diagnostics.Check = "network"
-	checkCgroups      diagnostics.Check = "cgroups"
+	checkNetwork                        = diagnostics.CheckNetwork
+	checkCgroups                        = diagnostics.CheckCgroups
 	checkDisk         diagnostics.Check = "disk"
 	checkPlugins      diagnostics.Check = "plugins"
 	checkOffline      diagnostics.Check = "offline"
@@ -30,13 +30,13 @@ const (
 
 // Report holds all findings of one run. Its JSON form is stable.
 type Report struct {
-	APIVersion string                `json:"apiVersion"`
-	Kind       string                `json:"kind"`
-	Target     string                `json:"target"`
-	Node       string                `json:"node,omitempty"`
-	Time       time.Time             `json:"time"`
-	Findings   []diagnostics.Finding `json:"findings"`
-	Summary    Summary               `json:"summary"`
+	APIVersion string               `json:"apiVersion"`
+	Kind       string               `json:"kind"`
+	Target     string               `json:"target"`
+	Node       string               `json:"node,omitempty"`
+	Time       time.Time            `json:"time"`
+	Findings   diagnostics.Findings `json:"findings"`
+	Summary    Summary              `json:"summary"`
 }
 
 // Summary counts findings by status.
@@ -47,9 +47,9 @@ type Summary struct {
 	Skipped int `json:"skipped"`
 }
 
-// NewReport evaluates o and summarizes the findings.
-func NewReport(o *Observed) *Report {
-	findings := Evaluate(o)
+// NewReport evaluates o, adds further findings, and summarizes all.
+func NewReport(o *Observed, further ...diagnostics.Finding) *Report {
+	findings := append(Evaluate(o), further...)
 	return &Report{
 		APIVersion: "tombolo.dev/v1alpha1", Kind: "CheckReport",
 		Target: o.Target.String(), Node: o.Node, Time: o.Now.UTC(), Findings: findings, Summary: Summarize(findings),
@@ -57,18 +57,11 @@ func NewReport(o *Observed) *Report {
 }
 
 // Summarize counts the findings by status.
-func Summarize(findings []diagnostics.Finding) (s Summary) {
-	for _, f := range findings {
-		switch f.Status {
-		case diagnostics.OK:
-			s.OK++
-		case diagnostics.Warning:
-			s.Warning++
-		case diagnostics.Failed:
-			s.Failed++
-		case diagnostics.Skipped:
-			s.Skipped++
-		}
+func Summarize(findings diagnostics.Findings) Summary {
+	return Summary{
+		OK:      len(findings.With(diagnostics.OK)),
+		Warning: len(findings.With(diagnostics.Warning)),
+		Failed:  len(findings.With(diagnostics.Failed)),
+		Skipped: len(findings.With(diagnostics.Skipped)),
 	}
-	return s
 }

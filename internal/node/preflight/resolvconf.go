@@ -30,7 +30,7 @@ func observeResolvConf(ctx context.Context, conn *hostconn.Connection, path *str
 	return &resolvConf{path: source.Path, content: content, err: err}
 }
 
-func evaluateResolvConf(file *resolvConf, facts *host.Facts) []diagnostics.Finding {
+func evaluateResolvConf(file *resolvConf, facts *host.Facts) diagnostics.Findings {
 	if file == nil {
 		file = &resolvConf{path: resolvconfengine.DefaultPath, content: facts.ResolvConf}
 	}
@@ -38,8 +38,7 @@ func evaluateResolvConf(file *resolvConf, facts *host.Facts) []diagnostics.Findi
 	case file.err != nil:
 		return checkNetwork.Fail("no pod can start: "+file.err.Error(), "set --resolv-conf to a readable file on the host")
 	case cri.OnlyLoopback(file.content):
-		return checkNetwork.Warn("the host's "+file.path+" lists only loopback nameservers, which pods cannot reach",
-			"set --resolv-conf to a file on the host that lists nameservers that pods can reach; for pods with dnsPolicy ClusterFirst, setting --cluster-dns is enough")
+		return diagnostics.LoopbackNameservers(file.path)
 	}
 	return nil
 }

@@ -28,6 +28,8 @@ type exposedConn struct {
 	// unwritten is at most the part of the current call of writeJoined that has not reached the socket's Write.
 	unwritten atomic.Int64
 	held      *bytes.Buffer
+
+	meter lineMeter
 }
 
 // WriteJoined is like conn.Write. If conn is TLS over a socket from Expose, the records share one system call. Calls for the same

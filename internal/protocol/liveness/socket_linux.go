@@ -76,7 +76,7 @@ func (s *socket) moved() bool {
 
 // check must be called once per period.
 func (s *socket) check() pathEvent {
-	info := s.info()
+	info := s.conn.info()
 	s.pace(info)
 	if info.Retransmits == 0 && info.Probes == 0 {
 		wasStalled := s.stalled > period
@@ -152,10 +152,20 @@ func (s *socket) stopProber() {
 	}
 }
 
+func (c *exposedConn) sample() sample {
+	info := c.info()
+	return sample{
+		roundTrip:       time.Duration(info.Rtt) * time.Microsecond,
+		minimum:         time.Duration(min(info.Min_rtt, info.Rtt)) * time.Microsecond,
+		segments:        info.Data_segs_out,
+		retransmissions: info.Total_retrans,
+	}
+}
+
 // info returns the socket's state, which is empty if the socket is closed.
-func (s *socket) info() *unix.TCPInfo {
+func (c *exposedConn) info() *unix.TCPInfo {
 	info := &unix.TCPInfo{}
-	s.conn.control(func(fd int) {
+	c.control(func(fd int) {
 		if current, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO); err == nil {
 			info = current
 		}

@@ -16,4 +16,6 @@ func (*socket) check() pathEvent { return pathUnchanged }
 
 func (*socket) release() {}
 
+func (*exposedConn) sample() sample { return sample{} }
+
 func (*exposedConn) congestionControl() string { return "" }

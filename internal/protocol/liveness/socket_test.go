@@ -120,7 +120,7 @@ func (l *loopback) receive(t *testing.T, limit time.Duration) {
 // inflateRTT delays one acknowledgment by an outage, which the kernel then measures as a round trip.
 func (l *loopback) inflateRTT(t *testing.T, delay time.Duration) {
 	t.Helper()
-	recovered := func(s *socket) bool { return s.stalled == 0 && s.info().Unacked == 0 }
+	recovered := func(s *socket) bool { return s.stalled == 0 && s.conn.info().Unacked == 0 }
 	endNear := packetloss.Begin(t, l.near.LocalAddr())
 	send(t, l.near)
 	l.receive(t, DefaultTimeout)
@@ -145,7 +145,7 @@ func testResumptionAfterSecondOutage(t *testing.T) {
 	end := packetloss.Begin(t, l.far.LocalAddr())
 	send(t, l.near)
 	// Without a limit at the first retransmission, the second one follows more than 20 s later.
-	l.await(t, func(s *socket) bool { return s.info().Retransmits > 0 })
+	l.await(t, func(s *socket) bool { return s.conn.info().Retransmits > 0 })
 	end()
 	l.receive(t, 2*fallbackLimit)
 }

@@ -24,6 +24,63 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// Route is the way on which a connection leaves its pod's host.
+type Route int32
+
+const (
+	// The host's own networks or default route.
+	Route_ROUTE_UNSPECIFIED Route = 0
+	// The connection stays on the host.
+	Route_ROUTE_HOST Route = 1
+	// The site network.
+	Route_ROUTE_SITE Route = 2
+	// The link.
+	Route_ROUTE_LINK Route = 3
+)
+
+// Enum value maps for Route.
+var (
+	Route_name = map[int32]string{
+		0: "ROUTE_UNSPECIFIED",
+		1: "ROUTE_HOST",
+		2: "ROUTE_SITE",
+		3: "ROUTE_LINK",
+	}
+	Route_value = map[string]int32{
+		"ROUTE_UNSPECIFIED": 0,
+		"ROUTE_HOST":        1,
+		"ROUTE_SITE":        2,
+		"ROUTE_LINK":        3,
+	}
+)
+
+func (x Route) Enum() *Route {
+	p := new(Route)
+	*p = x
+	return p
+}
+
+func (x Route) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Route) Descriptor() protoreflect.EnumDescriptor {
+	return file_network_proto_enumTypes[0].Descriptor()
+}
+
+func (Route) Type() protoreflect.EnumType {
+	return &file_network_proto_enumTypes[0]
+}
+
+func (x Route) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Route.Descriptor instead.
+func (Route) EnumDescriptor() ([]byte, []int) {
+	return file_network_proto_rawDescGZIP(), []int{0}
+}
+
 // PodNetwork identifies what provides the host's pod network.
 type PodNetwork int32
 
@@ -61,11 +118,11 @@ func (x PodNetwork) String() string {
 }
 
 func (PodNetwork) Descriptor() protoreflect.EnumDescriptor {
-	return file_network_proto_enumTypes[0].Descriptor()
+	return file_network_proto_enumTypes[1].Descriptor()
 }
 
 func (PodNetwork) Type() protoreflect.EnumType {
-	return &file_network_proto_enumTypes[0]
+	return &file_network_proto_enumTypes[1]
 }
 
 func (x PodNetwork) Number() protoreflect.EnumNumber {
@@ -74,7 +131,7 @@ func (x PodNetwork) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use PodNetwork.Descriptor instead.
 func (PodNetwork) EnumDescriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{0}
+	return file_network_proto_rawDescGZIP(), []int{1}
 }
 
 // Protocol is a transport protocol. The values are the IP protocol numbers.
@@ -119,11 +176,11 @@ func (x Protocol) String() string {
 }
 
 func (Protocol) Descriptor() protoreflect.EnumDescriptor {
-	return file_network_proto_enumTypes[1].Descriptor()
+	return file_network_proto_enumTypes[2].Descriptor()
 }
 
 func (Protocol) Type() protoreflect.EnumType {
-	return &file_network_proto_enumTypes[1]
+	return &file_network_proto_enumTypes[2]
 }
 
 func (x Protocol) Number() protoreflect.EnumNumber {
@@ -132,7 +189,7 @@ func (x Protocol) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Protocol.Descriptor instead.
 func (Protocol) EnumDescriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{1}
+	return file_network_proto_rawDescGZIP(), []int{2}
 }
 
 // Reason is why a flow was aborted.
@@ -216,11 +273,11 @@ func (x Reason) String() string {
 }
 
 func (Reason) Descriptor() protoreflect.EnumDescriptor {
-	return file_network_proto_enumTypes[2].Descriptor()
+	return file_network_proto_enumTypes[3].Descriptor()
 }
 
 func (Reason) Type() protoreflect.EnumType {
-	return &file_network_proto_enumTypes[2]
+	return &file_network_proto_enumTypes[3]
 }
 
 func (x Reason) Number() protoreflect.EnumNumber {
@@ -229,7 +286,180 @@ func (x Reason) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Reason.Descriptor instead.
 func (Reason) EnumDescriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{2}
+	return file_network_proto_rawDescGZIP(), []int{3}
+}
+
+// TraceRequest describes a connection of a pod.
+type TraceRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The UID of the pod.
+	PodUid string `protobuf:"bytes,1,opt,name=pod_uid,json=podUid,proto3" json:"pod_uid,omitempty"`
+	// The destination's name or IP address.
+	Host string `protobuf:"bytes,2,opt,name=host,proto3" json:"host,omitempty"`
+	// The destination's port.
+	Port uint32 `protobuf:"varint,3,opt,name=port,proto3" json:"port,omitempty"`
+	// The source port, by which the node recognizes the flow.
+	SourcePort    uint32 `protobuf:"varint,4,opt,name=source_port,json=sourcePort,proto3" json:"source_port,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TraceRequest) Reset() {
+	*x = TraceRequest{}
+	mi := &file_network_proto_msgTypes[0]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TraceRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TraceRequest) ProtoMessage() {}
+
+func (x *TraceRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_network_proto_msgTypes[0]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TraceRequest.ProtoReflect.Descriptor instead.
+func (*TraceRequest) Descriptor() ([]byte, []int) {
+	return file_network_proto_rawDescGZIP(), []int{0}
+}
+
+func (x *TraceRequest) GetPodUid() string {
+	if x != nil {
+		return x.PodUid
+	}
+	return ""
+}
+
+func (x *TraceRequest) GetHost() string {
+	if x != nil {
+		return x.Host
+	}
+	return ""
+}
+
+func (x *TraceRequest) GetPort() uint32 {
+	if x != nil {
+		return x.Port
+	}
+	return 0
+}
+
+func (x *TraceRequest) GetSourcePort() uint32 {
+	if x != nil {
+		return x.SourcePort
+	}
+	return 0
+}
+
+// TraceResponse describes what the pod would observe, and the way of its connection.
+type TraceResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name of the pod's search list that was looked up last. It is empty for an IP address.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// The pod's first nameserver.
+	Nameserver string `protobuf:"bytes,2,opt,name=nameserver,proto3" json:"nameserver,omitempty"`
+	// The destination's address. If it is empty, the lookup has failed, and no connection was attempted.
+	Address string `protobuf:"bytes,3,opt,name=address,proto3" json:"address,omitempty"`
+	// The error of the lookup or of the connection. It is empty for a name that does not exist.
+	Error string `protobuf:"bytes,4,opt,name=error,proto3" json:"error,omitempty"`
+	// The class of the connection's error, or unspecified after a success.
+	Reason Reason `protobuf:"varint,5,opt,name=reason,proto3,enum=tombolo.network.v1.Reason" json:"reason,omitempty"`
+	// Where the host has sent the connection, or would have without its filter.
+	Route Route `protobuf:"varint,6,opt,name=route,proto3,enum=tombolo.network.v1.Route" json:"route,omitempty"`
+	// The destination's address and port after the host's DNAT. It is empty if the connection has not passed the router.
+	Backend       string `protobuf:"bytes,7,opt,name=backend,proto3" json:"backend,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TraceResponse) Reset() {
+	*x = TraceResponse{}
+	mi := &file_network_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TraceResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TraceResponse) ProtoMessage() {}
+
+func (x *TraceResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_network_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TraceResponse.ProtoReflect.Descriptor instead.
+func (*TraceResponse) Descriptor() ([]byte, []int) {
+	return file_network_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *TraceResponse) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *TraceResponse) GetNameserver() string {
+	if x != nil {
+		return x.Nameserver
+	}
+	return ""
+}
+
+func (x *TraceResponse) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *TraceResponse) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
+func (x *TraceResponse) GetReason() Reason {
+	if x != nil {
+		return x.Reason
+	}
+	return Reason_REASON_UNSPECIFIED
+}
+
+func (x *TraceResponse) GetRoute() Route {
+	if x != nil {
+		return x.Route
+	}
+	return Route_ROUTE_UNSPECIFIED
+}
+
+func (x *TraceResponse) GetBackend() string {
+	if x != nil {
+		return x.Backend
+	}
+	return ""
 }
 
 // InspectRequest is empty.
@@ -241,7 +471,7 @@ type InspectRequest struct {
 
 func (x *InspectRequest) Reset() {
 	*x = InspectRequest{}
-	mi := &file_network_proto_msgTypes[0]
+	mi := &file_network_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -253,7 +483,7 @@ func (x *InspectRequest) String() string {
 func (*InspectRequest) ProtoMessage() {}
 
 func (x *InspectRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[0]
+	mi := &file_network_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -266,7 +496,7 @@ func (x *InspectRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InspectRequest.ProtoReflect.Descriptor instead.
 func (*InspectRequest) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{0}
+	return file_network_proto_rawDescGZIP(), []int{2}
 }
 
 // InspectPodsRequest is empty.
@@ -278,7 +508,7 @@ type InspectPodsRequest struct {
 
 func (x *InspectPodsRequest) Reset() {
 	*x = InspectPodsRequest{}
-	mi := &file_network_proto_msgTypes[1]
+	mi := &file_network_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -290,7 +520,7 @@ func (x *InspectPodsRequest) String() string {
 func (*InspectPodsRequest) ProtoMessage() {}
 
 func (x *InspectPodsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[1]
+	mi := &file_network_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -303,7 +533,7 @@ func (x *InspectPodsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InspectPodsRequest.ProtoReflect.Descriptor instead.
 func (*InspectPodsRequest) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{1}
+	return file_network_proto_rawDescGZIP(), []int{3}
 }
 
 // InspectPodsResponse describes the pods that run on the host.
@@ -319,7 +549,7 @@ type InspectPodsResponse struct {
 
 func (x *InspectPodsResponse) Reset() {
 	*x = InspectPodsResponse{}
-	mi := &file_network_proto_msgTypes[2]
+	mi := &file_network_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -331,7 +561,7 @@ func (x *InspectPodsResponse) String() string {
 func (*InspectPodsResponse) ProtoMessage() {}
 
 func (x *InspectPodsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[2]
+	mi := &file_network_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -344,7 +574,7 @@ func (x *InspectPodsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InspectPodsResponse.ProtoReflect.Descriptor instead.
 func (*InspectPodsResponse) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{2}
+	return file_network_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *InspectPodsResponse) GetTunnelInstance() uint64 {
@@ -408,7 +638,7 @@ type InspectResponse struct {
 
 func (x *InspectResponse) Reset() {
 	*x = InspectResponse{}
-	mi := &file_network_proto_msgTypes[3]
+	mi := &file_network_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -420,7 +650,7 @@ func (x *InspectResponse) String() string {
 func (*InspectResponse) ProtoMessage() {}
 
 func (x *InspectResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[3]
+	mi := &file_network_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -433,7 +663,7 @@ func (x *InspectResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InspectResponse.ProtoReflect.Descriptor instead.
 func (*InspectResponse) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{3}
+	return file_network_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *InspectResponse) GetPodNetwork() PodNetwork {
@@ -582,7 +812,7 @@ type ForwardChain struct {
 
 func (x *ForwardChain) Reset() {
 	*x = ForwardChain{}
-	mi := &file_network_proto_msgTypes[4]
+	mi := &file_network_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -594,7 +824,7 @@ func (x *ForwardChain) String() string {
 func (*ForwardChain) ProtoMessage() {}
 
 func (x *ForwardChain) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[4]
+	mi := &file_network_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -607,7 +837,7 @@ func (x *ForwardChain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForwardChain.ProtoReflect.Descriptor instead.
 func (*ForwardChain) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{4}
+	return file_network_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *ForwardChain) GetName() string {
@@ -644,7 +874,7 @@ type ConfigureRequest struct {
 
 func (x *ConfigureRequest) Reset() {
 	*x = ConfigureRequest{}
-	mi := &file_network_proto_msgTypes[5]
+	mi := &file_network_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -656,7 +886,7 @@ func (x *ConfigureRequest) String() string {
 func (*ConfigureRequest) ProtoMessage() {}
 
 func (x *ConfigureRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[5]
+	mi := &file_network_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -669,7 +899,7 @@ func (x *ConfigureRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigureRequest.ProtoReflect.Descriptor instead.
 func (*ConfigureRequest) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{5}
+	return file_network_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *ConfigureRequest) GetPodCidrs() []string {
@@ -726,7 +956,7 @@ type UpdateRequest struct {
 
 func (x *UpdateRequest) Reset() {
 	*x = UpdateRequest{}
-	mi := &file_network_proto_msgTypes[6]
+	mi := &file_network_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -738,7 +968,7 @@ func (x *UpdateRequest) String() string {
 func (*UpdateRequest) ProtoMessage() {}
 
 func (x *UpdateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[6]
+	mi := &file_network_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -751,7 +981,7 @@ func (x *UpdateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateRequest.ProtoReflect.Descriptor instead.
 func (*UpdateRequest) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{6}
+	return file_network_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *UpdateRequest) GetBaseVersion() uint64 {
@@ -814,7 +1044,7 @@ type Filter struct {
 
 func (x *Filter) Reset() {
 	*x = Filter{}
-	mi := &file_network_proto_msgTypes[7]
+	mi := &file_network_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -826,7 +1056,7 @@ func (x *Filter) String() string {
 func (*Filter) ProtoMessage() {}
 
 func (x *Filter) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[7]
+	mi := &file_network_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -839,7 +1069,7 @@ func (x *Filter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Filter.ProtoReflect.Descriptor instead.
 func (*Filter) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{7}
+	return file_network_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Filter) GetOpenIngress() []string {
@@ -910,7 +1140,7 @@ type FilterRule struct {
 
 func (x *FilterRule) Reset() {
 	*x = FilterRule{}
-	mi := &file_network_proto_msgTypes[8]
+	mi := &file_network_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -922,7 +1152,7 @@ func (x *FilterRule) String() string {
 func (*FilterRule) ProtoMessage() {}
 
 func (x *FilterRule) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[8]
+	mi := &file_network_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -935,7 +1165,7 @@ func (x *FilterRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterRule.ProtoReflect.Descriptor instead.
 func (*FilterRule) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{8}
+	return file_network_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *FilterRule) GetSources() *Addresses {
@@ -988,7 +1218,7 @@ type Addresses struct {
 
 func (x *Addresses) Reset() {
 	*x = Addresses{}
-	mi := &file_network_proto_msgTypes[9]
+	mi := &file_network_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1000,7 +1230,7 @@ func (x *Addresses) String() string {
 func (*Addresses) ProtoMessage() {}
 
 func (x *Addresses) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[9]
+	mi := &file_network_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1013,7 +1243,7 @@ func (x *Addresses) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Addresses.ProtoReflect.Descriptor instead.
 func (*Addresses) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{9}
+	return file_network_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Addresses) GetPods() []string {
@@ -1079,7 +1309,7 @@ type Cluster struct {
 
 func (x *Cluster) Reset() {
 	*x = Cluster{}
-	mi := &file_network_proto_msgTypes[10]
+	mi := &file_network_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1091,7 +1321,7 @@ func (x *Cluster) String() string {
 func (*Cluster) ProtoMessage() {}
 
 func (x *Cluster) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[10]
+	mi := &file_network_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1104,7 +1334,7 @@ func (x *Cluster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cluster.ProtoReflect.Descriptor instead.
 func (*Cluster) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{10}
+	return file_network_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Cluster) GetServiceCidrs() []string {
@@ -1234,7 +1464,7 @@ type SitePeer struct {
 
 func (x *SitePeer) Reset() {
 	*x = SitePeer{}
-	mi := &file_network_proto_msgTypes[11]
+	mi := &file_network_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1246,7 +1476,7 @@ func (x *SitePeer) String() string {
 func (*SitePeer) ProtoMessage() {}
 
 func (x *SitePeer) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[11]
+	mi := &file_network_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1259,7 +1489,7 @@ func (x *SitePeer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SitePeer.ProtoReflect.Descriptor instead.
 func (*SitePeer) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{11}
+	return file_network_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *SitePeer) GetNode() string {
@@ -1300,7 +1530,7 @@ type PortRange struct {
 
 func (x *PortRange) Reset() {
 	*x = PortRange{}
-	mi := &file_network_proto_msgTypes[12]
+	mi := &file_network_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1312,7 +1542,7 @@ func (x *PortRange) String() string {
 func (*PortRange) ProtoMessage() {}
 
 func (x *PortRange) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[12]
+	mi := &file_network_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1325,7 +1555,7 @@ func (x *PortRange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortRange.ProtoReflect.Descriptor instead.
 func (*PortRange) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{12}
+	return file_network_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *PortRange) GetCidr() string {
@@ -1371,7 +1601,7 @@ type ServiceRecord struct {
 
 func (x *ServiceRecord) Reset() {
 	*x = ServiceRecord{}
-	mi := &file_network_proto_msgTypes[13]
+	mi := &file_network_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1383,7 +1613,7 @@ func (x *ServiceRecord) String() string {
 func (*ServiceRecord) ProtoMessage() {}
 
 func (x *ServiceRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[13]
+	mi := &file_network_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1396,7 +1626,7 @@ func (x *ServiceRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceRecord.ProtoReflect.Descriptor instead.
 func (*ServiceRecord) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{13}
+	return file_network_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ServiceRecord) GetName() string {
@@ -1442,7 +1672,7 @@ type LocalService struct {
 
 func (x *LocalService) Reset() {
 	*x = LocalService{}
-	mi := &file_network_proto_msgTypes[14]
+	mi := &file_network_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1454,7 +1684,7 @@ func (x *LocalService) String() string {
 func (*LocalService) ProtoMessage() {}
 
 func (x *LocalService) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[14]
+	mi := &file_network_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1467,7 +1697,7 @@ func (x *LocalService) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LocalService.ProtoReflect.Descriptor instead.
 func (*LocalService) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{14}
+	return file_network_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *LocalService) GetProtocol() Protocol {
@@ -1525,7 +1755,7 @@ type Name struct {
 
 func (x *Name) Reset() {
 	*x = Name{}
-	mi := &file_network_proto_msgTypes[15]
+	mi := &file_network_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1537,7 +1767,7 @@ func (x *Name) String() string {
 func (*Name) ProtoMessage() {}
 
 func (x *Name) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[15]
+	mi := &file_network_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1550,7 +1780,7 @@ func (x *Name) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Name.ProtoReflect.Descriptor instead.
 func (*Name) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{15}
+	return file_network_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Name) GetName() string {
@@ -1589,7 +1819,7 @@ type ConfigureResponse struct {
 
 func (x *ConfigureResponse) Reset() {
 	*x = ConfigureResponse{}
-	mi := &file_network_proto_msgTypes[16]
+	mi := &file_network_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1601,7 +1831,7 @@ func (x *ConfigureResponse) String() string {
 func (*ConfigureResponse) ProtoMessage() {}
 
 func (x *ConfigureResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[16]
+	mi := &file_network_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1614,7 +1844,7 @@ func (x *ConfigureResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigureResponse.ProtoReflect.Descriptor instead.
 func (*ConfigureResponse) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{16}
+	return file_network_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ConfigureResponse) GetDnsServers() []string {
@@ -1672,7 +1902,7 @@ type Warning struct {
 
 func (x *Warning) Reset() {
 	*x = Warning{}
-	mi := &file_network_proto_msgTypes[17]
+	mi := &file_network_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1684,7 +1914,7 @@ func (x *Warning) String() string {
 func (*Warning) ProtoMessage() {}
 
 func (x *Warning) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[17]
+	mi := &file_network_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1697,7 +1927,7 @@ func (x *Warning) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Warning.ProtoReflect.Descriptor instead.
 func (*Warning) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{17}
+	return file_network_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Warning) GetReason() string {
@@ -1730,7 +1960,7 @@ type PeerHello struct {
 
 func (x *PeerHello) Reset() {
 	*x = PeerHello{}
-	mi := &file_network_proto_msgTypes[18]
+	mi := &file_network_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1742,7 +1972,7 @@ func (x *PeerHello) String() string {
 func (*PeerHello) ProtoMessage() {}
 
 func (x *PeerHello) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[18]
+	mi := &file_network_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1755,7 +1985,7 @@ func (x *PeerHello) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeerHello.ProtoReflect.Descriptor instead.
 func (*PeerHello) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{18}
+	return file_network_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *PeerHello) GetNode() string {
@@ -1792,7 +2022,7 @@ type PeerWelcome struct {
 
 func (x *PeerWelcome) Reset() {
 	*x = PeerWelcome{}
-	mi := &file_network_proto_msgTypes[19]
+	mi := &file_network_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1804,7 +2034,7 @@ func (x *PeerWelcome) String() string {
 func (*PeerWelcome) ProtoMessage() {}
 
 func (x *PeerWelcome) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[19]
+	mi := &file_network_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1817,7 +2047,7 @@ func (x *PeerWelcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeerWelcome.ProtoReflect.Descriptor instead.
 func (*PeerWelcome) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{19}
+	return file_network_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *PeerWelcome) GetRefusal() string {
@@ -1845,7 +2075,7 @@ type Batch struct {
 
 func (x *Batch) Reset() {
 	*x = Batch{}
-	mi := &file_network_proto_msgTypes[20]
+	mi := &file_network_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1857,7 +2087,7 @@ func (x *Batch) String() string {
 func (*Batch) ProtoMessage() {}
 
 func (x *Batch) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[20]
+	mi := &file_network_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1870,7 +2100,7 @@ func (x *Batch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Batch.ProtoReflect.Descriptor instead.
 func (*Batch) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{20}
+	return file_network_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Batch) GetFrames() []*Frame {
@@ -1908,7 +2138,7 @@ type Segment struct {
 
 func (x *Segment) Reset() {
 	*x = Segment{}
-	mi := &file_network_proto_msgTypes[21]
+	mi := &file_network_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1920,7 +2150,7 @@ func (x *Segment) String() string {
 func (*Segment) ProtoMessage() {}
 
 func (x *Segment) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[21]
+	mi := &file_network_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1933,7 +2163,7 @@ func (x *Segment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Segment.ProtoReflect.Descriptor instead.
 func (*Segment) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{21}
+	return file_network_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Segment) GetFrames() []*Frame {
@@ -2011,7 +2241,7 @@ type Greeting struct {
 
 func (x *Greeting) Reset() {
 	*x = Greeting{}
-	mi := &file_network_proto_msgTypes[22]
+	mi := &file_network_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2023,7 +2253,7 @@ func (x *Greeting) String() string {
 func (*Greeting) ProtoMessage() {}
 
 func (x *Greeting) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[22]
+	mi := &file_network_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2036,7 +2266,7 @@ func (x *Greeting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Greeting.ProtoReflect.Descriptor instead.
 func (*Greeting) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{22}
+	return file_network_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Greeting) GetProtocol() Protocol {
@@ -2102,7 +2332,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_network_proto_msgTypes[23]
+	mi := &file_network_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2114,7 +2344,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[23]
+	mi := &file_network_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2127,7 +2357,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{23}
+	return file_network_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Frame) GetFlow() uint64 {
@@ -2358,7 +2588,7 @@ type Open struct {
 
 func (x *Open) Reset() {
 	*x = Open{}
-	mi := &file_network_proto_msgTypes[24]
+	mi := &file_network_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2370,7 +2600,7 @@ func (x *Open) String() string {
 func (*Open) ProtoMessage() {}
 
 func (x *Open) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[24]
+	mi := &file_network_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2383,7 +2613,7 @@ func (x *Open) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Open.ProtoReflect.Descriptor instead.
 func (*Open) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{24}
+	return file_network_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Open) GetProtocol() Protocol {
@@ -2431,7 +2661,7 @@ type Offer struct {
 
 func (x *Offer) Reset() {
 	*x = Offer{}
-	mi := &file_network_proto_msgTypes[25]
+	mi := &file_network_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2443,7 +2673,7 @@ func (x *Offer) String() string {
 func (*Offer) ProtoMessage() {}
 
 func (x *Offer) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[25]
+	mi := &file_network_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2456,7 +2686,7 @@ func (x *Offer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Offer.ProtoReflect.Descriptor instead.
 func (*Offer) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{25}
+	return file_network_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Offer) GetSyn() []byte {
@@ -2498,13 +2728,17 @@ type Report struct {
 	Warnings []*Warning `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	// Dropped datagrams by reason.
 	DroppedDatagrams map[string]uint64 `protobuf:"bytes,4,rep,name=dropped_datagrams,json=droppedDatagrams,proto3" json:"dropped_datagrams,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// The number of connections that the host's filter has rejected.
+	Denied uint64 `protobuf:"varint,5,opt,name=denied,proto3" json:"denied,omitempty"`
+	// Some of those connections, with the destination after DNAT.
+	Denials       []*Open `protobuf:"bytes,6,rep,name=denials,proto3" json:"denials,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_network_proto_msgTypes[26]
+	mi := &file_network_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2516,7 +2750,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[26]
+	mi := &file_network_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2529,7 +2763,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{26}
+	return file_network_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Report) GetDnsQueries() map[string]uint64 {
@@ -2560,11 +2794,41 @@ func (x *Report) GetDroppedDatagrams() map[string]uint64 {
 	return nil
 }
 
+func (x *Report) GetDenied() uint64 {
+	if x != nil {
+		return x.Denied
+	}
+	return 0
+}
+
+func (x *Report) GetDenials() []*Open {
+	if x != nil {
+		return x.Denials
+	}
+	return nil
+}
+
 var File_network_proto protoreflect.FileDescriptor
 
 const file_network_proto_rawDesc = "" +
 	"\n" +
-	"\rnetwork.proto\x12\x12tombolo.network.v1\"\x10\n" +
+	"\rnetwork.proto\x12\x12tombolo.network.v1\"p\n" +
+	"\fTraceRequest\x12\x17\n" +
+	"\apod_uid\x18\x01 \x01(\tR\x06podUid\x12\x12\n" +
+	"\x04host\x18\x02 \x01(\tR\x04host\x12\x12\n" +
+	"\x04port\x18\x03 \x01(\rR\x04port\x12\x1f\n" +
+	"\vsource_port\x18\x04 \x01(\rR\n" +
+	"sourcePort\"\xf2\x01\n" +
+	"\rTraceResponse\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1e\n" +
+	"\n" +
+	"nameserver\x18\x02 \x01(\tR\n" +
+	"nameserver\x12\x18\n" +
+	"\aaddress\x18\x03 \x01(\tR\aaddress\x12\x14\n" +
+	"\x05error\x18\x04 \x01(\tR\x05error\x122\n" +
+	"\x06reason\x18\x05 \x01(\x0e2\x1a.tombolo.network.v1.ReasonR\x06reason\x12/\n" +
+	"\x05route\x18\x06 \x01(\x0e2\x19.tombolo.network.v1.RouteR\x05route\x12\x18\n" +
+	"\abackend\x18\a \x01(\tR\abackend\"\x10\n" +
 	"\x0eInspectRequest\"\x14\n" +
 	"\x12InspectPodsRequest\"\xcb\x01\n" +
 	"\x13InspectPodsResponse\x12'\n" +
@@ -2744,20 +3008,30 @@ const file_network_proto_rawDesc = "" +
 	"translates\x18\x02 \x01(\bR\n" +
 	"translates\x12\x18\n" +
 	"\aresumed\x18\x03 \x01(\tR\aresumed\x12#\n" +
-	"\rtraffic_class\x18\x04 \x01(\rR\ftrafficClass\"\x90\x03\n" +
+	"\rtraffic_class\x18\x04 \x01(\rR\ftrafficClass\"\xdc\x03\n" +
 	"\x06Report\x12K\n" +
 	"\vdns_queries\x18\x01 \x03(\v2*.tombolo.network.v1.Report.DnsQueriesEntryR\n" +
 	"dnsQueries\x12\x1d\n" +
 	"\n" +
 	"over_limit\x18\x02 \x01(\x04R\toverLimit\x127\n" +
 	"\bwarnings\x18\x03 \x03(\v2\x1b.tombolo.network.v1.WarningR\bwarnings\x12]\n" +
-	"\x11dropped_datagrams\x18\x04 \x03(\v20.tombolo.network.v1.Report.DroppedDatagramsEntryR\x10droppedDatagrams\x1a=\n" +
+	"\x11dropped_datagrams\x18\x04 \x03(\v20.tombolo.network.v1.Report.DroppedDatagramsEntryR\x10droppedDatagrams\x12\x16\n" +
+	"\x06denied\x18\x05 \x01(\x04R\x06denied\x122\n" +
+	"\adenials\x18\x06 \x03(\v2\x18.tombolo.network.v1.OpenR\adenials\x1a=\n" +
 	"\x0fDnsQueriesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\x1aC\n" +
 	"\x15DroppedDatagramsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01*]\n" +
+	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01*N\n" +
+	"\x05Route\x12\x15\n" +
+	"\x11ROUTE_UNSPECIFIED\x10\x00\x12\x0e\n" +
+	"\n" +
+	"ROUTE_HOST\x10\x01\x12\x0e\n" +
+	"\n" +
+	"ROUTE_SITE\x10\x02\x12\x0e\n" +
+	"\n" +
+	"ROUTE_LINK\x10\x03*]\n" +
 	"\n" +
 	"PodNetwork\x12\x1b\n" +
 	"\x17POD_NETWORK_UNSPECIFIED\x10\x00\x12\x18\n" +
@@ -2783,7 +3057,7 @@ const file_network_proto_rawDesc = "" +
 	"\x12\x19\n" +
 	"\x15REASON_NETWORK_POLICY\x10\v\x12\x16\n" +
 	"\x12REASON_HOST_POLICY\x10\f\x12\x12\n" +
-	"\x0eREASON_PACKETS\x10\r2\x9f\x05\n" +
+	"\x0eREASON_PACKETS\x10\r2\xed\x05\n" +
 	"\x0eNetworkService\x12R\n" +
 	"\aInspect\x12\".tombolo.network.v1.InspectRequest\x1a#.tombolo.network.v1.InspectResponse\x12^\n" +
 	"\vInspectPods\x12&.tombolo.network.v1.InspectPodsRequest\x1a'.tombolo.network.v1.InspectPodsResponse\x12X\n" +
@@ -2792,7 +3066,8 @@ const file_network_proto_rawDesc = "" +
 	"\fStreamTunnel\x12\x19.tombolo.network.v1.Batch\x1a\x19.tombolo.network.v1.Batch(\x010\x01\x12J\n" +
 	"\x0eDatagramTunnel\x12\x19.tombolo.network.v1.Batch\x1a\x19.tombolo.network.v1.Batch(\x010\x01\x12O\n" +
 	"\x0fResumableTunnel\x12\x1b.tombolo.network.v1.Segment\x1a\x1b.tombolo.network.v1.Segment(\x010\x01\x12D\n" +
-	"\bSelfTest\x12\x19.tombolo.network.v1.Batch\x1a\x19.tombolo.network.v1.Batch(\x010\x01B<Z:github.com/tombolo-dev/tombolo/internal/protocol/networkpbb\x06proto3"
+	"\bSelfTest\x12\x19.tombolo.network.v1.Batch\x1a\x19.tombolo.network.v1.Batch(\x010\x01\x12L\n" +
+	"\x05Trace\x12 .tombolo.network.v1.TraceRequest\x1a!.tombolo.network.v1.TraceResponseB<Z:github.com/tombolo-dev/tombolo/internal/protocol/networkpbb\x06proto3"
 
 var (
 	file_network_proto_rawDescOnce sync.Once
@@ -2806,97 +3081,105 @@ func file_network_proto_rawDescGZIP() []byte {
 	return file_network_proto_rawDescData
 }
 
-var file_network_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_network_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
+var file_network_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
+var file_network_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
 var file_network_proto_goTypes = []any{
-	(PodNetwork)(0),             // 0: tombolo.network.v1.PodNetwork
-	(Protocol)(0),               // 1: tombolo.network.v1.Protocol
-	(Reason)(0),                 // 2: tombolo.network.v1.Reason
-	(*InspectRequest)(nil),      // 3: tombolo.network.v1.InspectRequest
-	(*InspectPodsRequest)(nil),  // 4: tombolo.network.v1.InspectPodsRequest
-	(*InspectPodsResponse)(nil), // 5: tombolo.network.v1.InspectPodsResponse
-	(*InspectResponse)(nil),     // 6: tombolo.network.v1.InspectResponse
-	(*ForwardChain)(nil),        // 7: tombolo.network.v1.ForwardChain
-	(*ConfigureRequest)(nil),    // 8: tombolo.network.v1.ConfigureRequest
-	(*UpdateRequest)(nil),       // 9: tombolo.network.v1.UpdateRequest
-	(*Filter)(nil),              // 10: tombolo.network.v1.Filter
-	(*FilterRule)(nil),          // 11: tombolo.network.v1.FilterRule
-	(*Addresses)(nil),           // 12: tombolo.network.v1.Addresses
-	(*Cluster)(nil),             // 13: tombolo.network.v1.Cluster
-	(*SitePeer)(nil),            // 14: tombolo.network.v1.SitePeer
-	(*PortRange)(nil),           // 15: tombolo.network.v1.PortRange
-	(*ServiceRecord)(nil),       // 16: tombolo.network.v1.ServiceRecord
-	(*LocalService)(nil),        // 17: tombolo.network.v1.LocalService
-	(*Name)(nil),                // 18: tombolo.network.v1.Name
-	(*ConfigureResponse)(nil),   // 19: tombolo.network.v1.ConfigureResponse
-	(*Warning)(nil),             // 20: tombolo.network.v1.Warning
-	(*PeerHello)(nil),           // 21: tombolo.network.v1.PeerHello
-	(*PeerWelcome)(nil),         // 22: tombolo.network.v1.PeerWelcome
-	(*Batch)(nil),               // 23: tombolo.network.v1.Batch
-	(*Segment)(nil),             // 24: tombolo.network.v1.Segment
-	(*Greeting)(nil),            // 25: tombolo.network.v1.Greeting
-	(*Frame)(nil),               // 26: tombolo.network.v1.Frame
-	(*Open)(nil),                // 27: tombolo.network.v1.Open
-	(*Offer)(nil),               // 28: tombolo.network.v1.Offer
-	(*Report)(nil),              // 29: tombolo.network.v1.Report
-	nil,                         // 30: tombolo.network.v1.InspectPodsResponse.PodUidsEntry
-	nil,                         // 31: tombolo.network.v1.Report.DnsQueriesEntry
-	nil,                         // 32: tombolo.network.v1.Report.DroppedDatagramsEntry
+	(Route)(0),                  // 0: tombolo.network.v1.Route
+	(PodNetwork)(0),             // 1: tombolo.network.v1.PodNetwork
+	(Protocol)(0),               // 2: tombolo.network.v1.Protocol
+	(Reason)(0),                 // 3: tombolo.network.v1.Reason
+	(*TraceRequest)(nil),        // 4: tombolo.network.v1.TraceRequest
+	(*TraceResponse)(nil),       // 5: tombolo.network.v1.TraceResponse
+	(*InspectRequest)(nil),      // 6: tombolo.network.v1.InspectRequest
+	(*InspectPodsRequest)(nil),  // 7: tombolo.network.v1.InspectPodsRequest
+	(*InspectPodsResponse)(nil), // 8: tombolo.network.v1.InspectPodsResponse
+	(*InspectResponse)(nil),     // 9: tombolo.network.v1.InspectResponse
+	(*ForwardChain)(nil),        // 10: tombolo.network.v1.ForwardChain
+	(*ConfigureRequest)(nil),    // 11: tombolo.network.v1.ConfigureRequest
+	(*UpdateRequest)(nil),       // 12: tombolo.network.v1.UpdateRequest
+	(*Filter)(nil),              // 13: tombolo.network.v1.Filter
+	(*FilterRule)(nil),          // 14: tombolo.network.v1.FilterRule
+	(*Addresses)(nil),           // 15: tombolo.network.v1.Addresses
+	(*Cluster)(nil),             // 16: tombolo.network.v1.Cluster
+	(*SitePeer)(nil),            // 17: tombolo.network.v1.SitePeer
+	(*PortRange)(nil),           // 18: tombolo.network.v1.PortRange
+	(*ServiceRecord)(nil),       // 19: tombolo.network.v1.ServiceRecord
+	(*LocalService)(nil),        // 20: tombolo.network.v1.LocalService
+	(*Name)(nil),                // 21: tombolo.network.v1.Name
+	(*ConfigureResponse)(nil),   // 22: tombolo.network.v1.ConfigureResponse
+	(*Warning)(nil),             // 23: tombolo.network.v1.Warning
+	(*PeerHello)(nil),           // 24: tombolo.network.v1.PeerHello
+	(*PeerWelcome)(nil),         // 25: tombolo.network.v1.PeerWelcome
+	(*Batch)(nil),               // 26: tombolo.network.v1.Batch
+	(*Segment)(nil),             // 27: tombolo.network.v1.Segment
+	(*Greeting)(nil),            // 28: tombolo.network.v1.Greeting
+	(*Frame)(nil),               // 29: tombolo.network.v1.Frame
+	(*Open)(nil),                // 30: tombolo.network.v1.Open
+	(*Offer)(nil),               // 31: tombolo.network.v1.Offer
+	(*Report)(nil),              // 32: tombolo.network.v1.Report
+	nil,                         // 33: tombolo.network.v1.InspectPodsResponse.PodUidsEntry
+	nil,                         // 34: tombolo.network.v1.Report.DnsQueriesEntry
+	nil,                         // 35: tombolo.network.v1.Report.DroppedDatagramsEntry
 }
 var file_network_proto_depIdxs = []int32{
-	30, // 0: tombolo.network.v1.InspectPodsResponse.pod_uids:type_name -> tombolo.network.v1.InspectPodsResponse.PodUidsEntry
-	0,  // 1: tombolo.network.v1.InspectResponse.pod_network:type_name -> tombolo.network.v1.PodNetwork
-	7,  // 2: tombolo.network.v1.InspectResponse.dropping_chains:type_name -> tombolo.network.v1.ForwardChain
-	13, // 3: tombolo.network.v1.ConfigureRequest.cluster:type_name -> tombolo.network.v1.Cluster
-	10, // 4: tombolo.network.v1.ConfigureRequest.filter:type_name -> tombolo.network.v1.Filter
-	13, // 5: tombolo.network.v1.UpdateRequest.added:type_name -> tombolo.network.v1.Cluster
-	13, // 6: tombolo.network.v1.UpdateRequest.removed:type_name -> tombolo.network.v1.Cluster
-	10, // 7: tombolo.network.v1.UpdateRequest.filter:type_name -> tombolo.network.v1.Filter
-	11, // 8: tombolo.network.v1.Filter.ingress:type_name -> tombolo.network.v1.FilterRule
-	11, // 9: tombolo.network.v1.Filter.egress:type_name -> tombolo.network.v1.FilterRule
-	12, // 10: tombolo.network.v1.FilterRule.sources:type_name -> tombolo.network.v1.Addresses
-	12, // 11: tombolo.network.v1.FilterRule.destinations:type_name -> tombolo.network.v1.Addresses
-	17, // 12: tombolo.network.v1.Cluster.local_services:type_name -> tombolo.network.v1.LocalService
-	18, // 13: tombolo.network.v1.Cluster.names:type_name -> tombolo.network.v1.Name
-	15, // 14: tombolo.network.v1.Cluster.ports:type_name -> tombolo.network.v1.PortRange
-	16, // 15: tombolo.network.v1.Cluster.service_records:type_name -> tombolo.network.v1.ServiceRecord
-	14, // 16: tombolo.network.v1.Cluster.site_peers:type_name -> tombolo.network.v1.SitePeer
-	1,  // 17: tombolo.network.v1.PortRange.protocol:type_name -> tombolo.network.v1.Protocol
-	1,  // 18: tombolo.network.v1.LocalService.protocol:type_name -> tombolo.network.v1.Protocol
-	20, // 19: tombolo.network.v1.ConfigureResponse.warnings:type_name -> tombolo.network.v1.Warning
-	26, // 20: tombolo.network.v1.Batch.frames:type_name -> tombolo.network.v1.Frame
-	26, // 21: tombolo.network.v1.Segment.frames:type_name -> tombolo.network.v1.Frame
-	25, // 22: tombolo.network.v1.Segment.greeting:type_name -> tombolo.network.v1.Greeting
-	1,  // 23: tombolo.network.v1.Greeting.protocol:type_name -> tombolo.network.v1.Protocol
-	27, // 24: tombolo.network.v1.Frame.open:type_name -> tombolo.network.v1.Open
-	2,  // 25: tombolo.network.v1.Frame.abort:type_name -> tombolo.network.v1.Reason
-	29, // 26: tombolo.network.v1.Frame.report:type_name -> tombolo.network.v1.Report
-	1,  // 27: tombolo.network.v1.Open.protocol:type_name -> tombolo.network.v1.Protocol
-	28, // 28: tombolo.network.v1.Open.offer:type_name -> tombolo.network.v1.Offer
-	31, // 29: tombolo.network.v1.Report.dns_queries:type_name -> tombolo.network.v1.Report.DnsQueriesEntry
-	20, // 30: tombolo.network.v1.Report.warnings:type_name -> tombolo.network.v1.Warning
-	32, // 31: tombolo.network.v1.Report.dropped_datagrams:type_name -> tombolo.network.v1.Report.DroppedDatagramsEntry
-	3,  // 32: tombolo.network.v1.NetworkService.Inspect:input_type -> tombolo.network.v1.InspectRequest
-	4,  // 33: tombolo.network.v1.NetworkService.InspectPods:input_type -> tombolo.network.v1.InspectPodsRequest
-	8,  // 34: tombolo.network.v1.NetworkService.Configure:input_type -> tombolo.network.v1.ConfigureRequest
-	9,  // 35: tombolo.network.v1.NetworkService.Update:input_type -> tombolo.network.v1.UpdateRequest
-	23, // 36: tombolo.network.v1.NetworkService.StreamTunnel:input_type -> tombolo.network.v1.Batch
-	23, // 37: tombolo.network.v1.NetworkService.DatagramTunnel:input_type -> tombolo.network.v1.Batch
-	24, // 38: tombolo.network.v1.NetworkService.ResumableTunnel:input_type -> tombolo.network.v1.Segment
-	23, // 39: tombolo.network.v1.NetworkService.SelfTest:input_type -> tombolo.network.v1.Batch
-	6,  // 40: tombolo.network.v1.NetworkService.Inspect:output_type -> tombolo.network.v1.InspectResponse
-	5,  // 41: tombolo.network.v1.NetworkService.InspectPods:output_type -> tombolo.network.v1.InspectPodsResponse
-	19, // 42: tombolo.network.v1.NetworkService.Configure:output_type -> tombolo.network.v1.ConfigureResponse
-	19, // 43: tombolo.network.v1.NetworkService.Update:output_type -> tombolo.network.v1.ConfigureResponse
-	23, // 44: tombolo.network.v1.NetworkService.StreamTunnel:output_type -> tombolo.network.v1.Batch
-	23, // 45: tombolo.network.v1.NetworkService.DatagramTunnel:output_type -> tombolo.network.v1.Batch
-	24, // 46: tombolo.network.v1.NetworkService.ResumableTunnel:output_type -> tombolo.network.v1.Segment
-	23, // 47: tombolo.network.v1.NetworkService.SelfTest:output_type -> tombolo.network.v1.Batch
-	40, // [40:48] is the sub-list for method output_type
-	32, // [32:40] is the sub-list for method input_type
-	32, // [32:32] is the sub-list for extension type_name
-	32, // [32:32] is the sub-list for extension extendee
-	0,  // [0:32] is the sub-list for field type_name
+	3,  // 0: tombolo.network.v1.TraceResponse.reason:type_name -> tombolo.network.v1.Reason
+	0,  // 1: tombolo.network.v1.TraceResponse.route:type_name -> tombolo.network.v1.Route
+	33, // 2: tombolo.network.v1.InspectPodsResponse.pod_uids:type_name -> tombolo.network.v1.InspectPodsResponse.PodUidsEntry
+	1,  // 3: tombolo.network.v1.InspectResponse.pod_network:type_name -> tombolo.network.v1.PodNetwork
+	10, // 4: tombolo.network.v1.InspectResponse.dropping_chains:type_name -> tombolo.network.v1.ForwardChain
+	16, // 5: tombolo.network.v1.ConfigureRequest.cluster:type_name -> tombolo.network.v1.Cluster
+	13, // 6: tombolo.network.v1.ConfigureRequest.filter:type_name -> tombolo.network.v1.Filter
+	16, // 7: tombolo.network.v1.UpdateRequest.added:type_name -> tombolo.network.v1.Cluster
+	16, // 8: tombolo.network.v1.UpdateRequest.removed:type_name -> tombolo.network.v1.Cluster
+	13, // 9: tombolo.network.v1.UpdateRequest.filter:type_name -> tombolo.network.v1.Filter
+	14, // 10: tombolo.network.v1.Filter.ingress:type_name -> tombolo.network.v1.FilterRule
+	14, // 11: tombolo.network.v1.Filter.egress:type_name -> tombolo.network.v1.FilterRule
+	15, // 12: tombolo.network.v1.FilterRule.sources:type_name -> tombolo.network.v1.Addresses
+	15, // 13: tombolo.network.v1.FilterRule.destinations:type_name -> tombolo.network.v1.Addresses
+	20, // 14: tombolo.network.v1.Cluster.local_services:type_name -> tombolo.network.v1.LocalService
+	21, // 15: tombolo.network.v1.Cluster.names:type_name -> tombolo.network.v1.Name
+	18, // 16: tombolo.network.v1.Cluster.ports:type_name -> tombolo.network.v1.PortRange
+	19, // 17: tombolo.network.v1.Cluster.service_records:type_name -> tombolo.network.v1.ServiceRecord
+	17, // 18: tombolo.network.v1.Cluster.site_peers:type_name -> tombolo.network.v1.SitePeer
+	2,  // 19: tombolo.network.v1.PortRange.protocol:type_name -> tombolo.network.v1.Protocol
+	2,  // 20: tombolo.network.v1.LocalService.protocol:type_name -> tombolo.network.v1.Protocol
+	23, // 21: tombolo.network.v1.ConfigureResponse.warnings:type_name -> tombolo.network.v1.Warning
+	29, // 22: tombolo.network.v1.Batch.frames:type_name -> tombolo.network.v1.Frame
+	29, // 23: tombolo.network.v1.Segment.frames:type_name -> tombolo.network.v1.Frame
+	28, // 24: tombolo.network.v1.Segment.greeting:type_name -> tombolo.network.v1.Greeting
+	2,  // 25: tombolo.network.v1.Greeting.protocol:type_name -> tombolo.network.v1.Protocol
+	30, // 26: tombolo.network.v1.Frame.open:type_name -> tombolo.network.v1.Open
+	3,  // 27: tombolo.network.v1.Frame.abort:type_name -> tombolo.network.v1.Reason
+	32, // 28: tombolo.network.v1.Frame.report:type_name -> tombolo.network.v1.Report
+	2,  // 29: tombolo.network.v1.Open.protocol:type_name -> tombolo.network.v1.Protocol
+	31, // 30: tombolo.network.v1.Open.offer:type_name -> tombolo.network.v1.Offer
+	34, // 31: tombolo.network.v1.Report.dns_queries:type_name -> tombolo.network.v1.Report.DnsQueriesEntry
+	23, // 32: tombolo.network.v1.Report.warnings:type_name -> tombolo.network.v1.Warning
+	35, // 33: tombolo.network.v1.Report.dropped_datagrams:type_name -> tombolo.network.v1.Report.DroppedDatagramsEntry
+	30, // 34: tombolo.network.v1.Report.denials:type_name -> tombolo.network.v1.Open
+	6,  // 35: tombolo.network.v1.NetworkService.Inspect:input_type -> tombolo.network.v1.InspectRequest
+	7,  // 36: tombolo.network.v1.NetworkService.InspectPods:input_type -> tombolo.network.v1.InspectPodsRequest
+	11, // 37: tombolo.network.v1.NetworkService.Configure:input_type -> tombolo.network.v1.ConfigureRequest
+	12, // 38: tombolo.network.v1.NetworkService.Update:input_type -> tombolo.network.v1.UpdateRequest
+	26, // 39: tombolo.network.v1.NetworkService.StreamTunnel:input_type -> tombolo.network.v1.Batch
+	26, // 40: tombolo.network.v1.NetworkService.DatagramTunnel:input_type -> tombolo.network.v1.Batch
+	27, // 41: tombolo.network.v1.NetworkService.ResumableTunnel:input_type -> tombolo.network.v1.Segment
+	26, // 42: tombolo.network.v1.NetworkService.SelfTest:input_type -> tombolo.network.v1.Batch
+	4,  // 43: tombolo.network.v1.NetworkService.Trace:input_type -> tombolo.network.v1.TraceRequest
+	9,  // 44: tombolo.network.v1.NetworkService.Inspect:output_type -> tombolo.network.v1.InspectResponse
+	8,  // 45: tombolo.network.v1.NetworkService.InspectPods:output_type -> tombolo.network.v1.InspectPodsResponse
+	22, // 46: tombolo.network.v1.NetworkService.Configure:output_type -> tombolo.network.v1.ConfigureResponse
+	22, // 47: tombolo.network.v1.NetworkService.Update:output_type -> tombolo.network.v1.ConfigureResponse
+	26, // 48: tombolo.network.v1.NetworkService.StreamTunnel:output_type -> tombolo.network.v1.Batch
+	26, // 49: tombolo.network.v1.NetworkService.DatagramTunnel:output_type -> tombolo.network.v1.Batch
+	27, // 50: tombolo.network.v1.NetworkService.ResumableTunnel:output_type -> tombolo.network.v1.Segment
+	26, // 51: tombolo.network.v1.NetworkService.SelfTest:output_type -> tombolo.network.v1.Batch
+	5,  // 52: tombolo.network.v1.NetworkService.Trace:output_type -> tombolo.network.v1.TraceResponse
+	44, // [44:53] is the sub-list for method output_type
+	35, // [35:44] is the sub-list for method input_type
+	35, // [35:35] is the sub-list for extension type_name
+	35, // [35:35] is the sub-list for extension extendee
+	0,  // [0:35] is the sub-list for field type_name
 }
 
 func init() { file_network_proto_init() }
@@ -2904,8 +3187,8 @@ func file_network_proto_init() {
 	if File_network_proto != nil {
 		return
 	}
-	file_network_proto_msgTypes[3].OneofWrappers = []any{}
-	file_network_proto_msgTypes[23].OneofWrappers = []any{
+	file_network_proto_msgTypes[5].OneofWrappers = []any{}
+	file_network_proto_msgTypes[25].OneofWrappers = []any{
 		(*Frame_Open)(nil),
 		(*Frame_Opened)(nil),
 		(*Frame_Data)(nil),
@@ -2924,8 +3207,8 @@ func file_network_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_network_proto_rawDesc), len(file_network_proto_rawDesc)),
-			NumEnums:      3,
-			NumMessages:   30,
+			NumEnums:      4,
+			NumMessages:   32,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -30,6 +30,7 @@ const (
 	NetworkService_DatagramTunnel_FullMethodName  = "/tombolo.network.v1.NetworkService/DatagramTunnel"
 	NetworkService_ResumableTunnel_FullMethodName = "/tombolo.network.v1.NetworkService/ResumableTunnel"
 	NetworkService_SelfTest_FullMethodName        = "/tombolo.network.v1.NetworkService/SelfTest"
+	NetworkService_Trace_FullMethodName           = "/tombolo.network.v1.NetworkService/Trace"
 )
 
 // NetworkServiceClient is the client API for NetworkService service.
@@ -59,6 +60,8 @@ type NetworkServiceClient interface {
 	// SelfTest opens a TCP and a UDP flow from a temporary network namespace, and expects the caller to echo their data.
 	// The status of the call is the result. Running pods are unaffected.
 	SelfTest(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[Batch, Batch], error)
+	// Trace resolves a name and opens a TCP connection as a pod would, from the pod's network namespace. It sends no data.
+	Trace(ctx context.Context, in *TraceRequest, opts ...grpc.CallOption) (*TraceResponse, error)
 }
 
 type networkServiceClient struct {
@@ -161,6 +164,16 @@ func (c *networkServiceClient) SelfTest(ctx context.Context, opts ...grpc.CallOp
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type NetworkService_SelfTestClient = grpc.BidiStreamingClient[Batch, Batch]
 
+func (c *networkServiceClient) Trace(ctx context.Context, in *TraceRequest, opts ...grpc.CallOption) (*TraceResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TraceResponse)
+	err := c.cc.Invoke(ctx, NetworkService_Trace_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // NetworkServiceServer is the server API for NetworkService service.
 // All implementations must embed UnimplementedNetworkServiceServer
 // for forward compatibility.
@@ -188,6 +201,8 @@ type NetworkServiceServer interface {
 	// SelfTest opens a TCP and a UDP flow from a temporary network namespace, and expects the caller to echo their data.
 	// The status of the call is the result. Running pods are unaffected.
 	SelfTest(grpc.BidiStreamingServer[Batch, Batch]) error
+	// Trace resolves a name and opens a TCP connection as a pod would, from the pod's network namespace. It sends no data.
+	Trace(context.Context, *TraceRequest) (*TraceResponse, error)
 	mustEmbedUnimplementedNetworkServiceServer()
 }
 
@@ -221,6 +236,9 @@ func (UnimplementedNetworkServiceServer) ResumableTunnel(grpc.BidiStreamingServe
 }
 func (UnimplementedNetworkServiceServer) SelfTest(grpc.BidiStreamingServer[Batch, Batch]) error {
 	return status.Error(codes.Unimplemented, "method SelfTest not implemented")
+}
+func (UnimplementedNetworkServiceServer) Trace(context.Context, *TraceRequest) (*TraceResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Trace not implemented")
 }
 func (UnimplementedNetworkServiceServer) mustEmbedUnimplementedNetworkServiceServer() {}
 func (UnimplementedNetworkServiceServer) testEmbeddedByValue()                        {}
@@ -343,6 +361,24 @@ func _NetworkService_SelfTest_Handler(srv interface{}, stream grpc.ServerStream)
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type NetworkService_SelfTestServer = grpc.BidiStreamingServer[Batch, Batch]
 
+func _NetworkService_Trace_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TraceRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(NetworkServiceServer).Trace(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: NetworkService_Trace_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(NetworkServiceServer).Trace(ctx, req.(*TraceRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // NetworkService_ServiceDesc is the grpc.ServiceDesc for NetworkService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -365,6 +401,10 @@ var NetworkService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Update",
 			Handler:    _NetworkService_Update_Handler,
+		},
+		{
+			MethodName: "Trace",
+			Handler:    _NetworkService_Trace_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

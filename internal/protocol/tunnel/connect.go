@@ -41,7 +41,7 @@ func (f *Flow) dial(dialer net.Dialer, to netip.AddrPort) (net.Conn, error) {
 // relay reports the result of a dial to the peer, and relays the connection until the flow ends.
 func (f *Flow) relay(conn net.Conn, err error) {
 	if err != nil {
-		f.Abort(reasonOfSocket(err))
+		f.Abort(ReasonOfSocket(err))
 		return
 	}
 	f.Confirm()
@@ -53,8 +53,8 @@ func (f *Flow) relay(conn net.Conn, err error) {
 	}
 }
 
-// reasonOfSocket maps the error of a dial or of a UDP socket to the abort reason that is sent to the peer.
-func reasonOfSocket(err error) networkpb.Reason {
+// ReasonOfSocket maps the error of a dial or of a UDP socket to the abort reason that is sent to the peer.
+func ReasonOfSocket(err error) networkpb.Reason {
 	var timeout net.Error
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
@@ -94,10 +94,10 @@ func (f *Flow) Splice(next *Flow) {
 	var copying sync.WaitGroup
 	for from, to := range map[*Flow]*Flow{f: next, next: f} {
 		// The copying goroutine misses an abort after a half-close, or while it is blocked by flow control.
-		abortNext := func() { to.Abort(from.reason()) }
+		abortNext := func() { to.Abort(from.AbortReason()) }
 		defer context.AfterFunc(from.lifetime, func() { f.session.opts.Clock.AfterFunc(drainTimeout, abortNext) })()
 		if from.isStream() {
-			defer context.AfterFunc(from.ctx, func() { to.abortAfterFlush(from.reason()) })()
+			defer context.AfterFunc(from.ctx, func() { to.abortAfterFlush(from.AbortReason()) })()
 			from.forwardKeepAlive(to)
 		}
 		copying.Go(func() { from.copyToFlow(to) })
@@ -126,8 +126,8 @@ func (f *Flow) copyToFlow(to *Flow) {
 	}
 }
 
-// reason returns why a flow has ended.
-func (f *Flow) reason() networkpb.Reason {
+// AbortReason returns why a flow has ended.
+func (f *Flow) AbortReason() networkpb.Reason {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
 	return ReasonOf(f.err)

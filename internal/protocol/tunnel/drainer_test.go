@@ -52,7 +52,7 @@ func TestDrainDuration(t *testing.T) {
 				defer time.AfterFunc(c.lasts, flow.Close).Stop()
 				wantDrainTime(t, d, c.want)
 				synctest.Wait()
-				if reason := flow.reason(); (reason == networkpb.Reason_REASON_LINK_DOWN) != c.reset {
+				if reason := flow.AbortReason(); (reason == networkpb.Reason_REASON_LINK_DOWN) != c.reset {
 					t.Errorf("the flow has the reason %v; want a reset: %t", reason, c.reset)
 				}
 			})

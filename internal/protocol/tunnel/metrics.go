@@ -4,6 +4,7 @@
 package tunnel
 
 import (
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -62,6 +63,8 @@ type Metrics struct {
 	Warned atomic.Bool
 	// ReportDrops includes the counts of dropped datagrams in the reports to the node. The host sets it before it uses the Metrics.
 	ReportDrops bool
+	// Denials has some of the connections that NetworkPolicy has denied, in this process or at its peer.
+	Denials chan Target
 
 	flows                                *prometheus.GaugeVec
 	total, resets, dials, queries, bytes *prometheus.CounterVec
@@ -81,6 +84,7 @@ func NewMetrics(registerer prometheus.Registerer) *Metrics {
 	}
 	bytes := counter("tombolo_network_bytes_total", "direction", "Payload bytes of pod traffic that this process sent or received over the link.")
 	m := &Metrics{
+		Denials: make(chan Target, maxWarnings),
 		flows: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "tombolo_network_flows", Help: "Number of open pod flows on the link, by protocol.",
 		}, []string{"protocol"}),
@@ -158,6 +162,25 @@ func (m *Metrics) ReportWarning(w *networkpb.Warning) {
 	})
 }
 
+// ReportDenial counts a connection that the host's filter has rejected, and adds it to the next report.
+func (m *Metrics) ReportDenial(t Target) {
+	m.aborted(networkpb.Reason_REASON_NETWORK_POLICY, false)
+	m.updateReport(func(r *networkpb.Report) {
+		r.Denied++
+		if len(r.Denials) < maxWarnings {
+			r.Denials = append(r.Denials, &networkpb.Open{Protocol: t.Protocol, Source: t.Source.String(), Destination: t.Destination.String()})
+		}
+	})
+}
+
+// OfferDenial adds a connection to Denials if there is room.
+func (m *Metrics) OfferDenial(t Target) {
+	select {
+	case m.Denials <- t:
+	default:
+	}
+}
+
 func (m *Metrics) reportOverLimit() { m.updateReport(func(r *networkpb.Report) { r.OverLimit++ }) }
 
 func (m *Metrics) updateReport(update func(*networkpb.Report)) {
@@ -188,6 +211,16 @@ func (m *Metrics) addReport(report *networkpb.Report) {
 	}
 	if len(report.GetWarnings()) > 0 {
 		m.Warned.Store(true)
+	}
+	if count := report.GetDenied(); count > 0 {
+		m.dials.WithLabelValues(reasonLabel(networkpb.Reason_REASON_NETWORK_POLICY)).Add(float64(count))
+	}
+	for _, open := range report.GetDenials() {
+		source, sourceErr := netip.ParseAddrPort(open.GetSource())
+		destination, destinationErr := netip.ParseAddrPort(open.GetDestination())
+		if sourceErr == nil && destinationErr == nil && source.Addr().Zone()+destination.Addr().Zone() == "" { // a zone is free text
+			m.OfferDenial(Target{Protocol: open.GetProtocol(), Source: source, Destination: destination})
+		}
 	}
 	if count := report.GetOverLimit(); count > 0 {
 		m.resets.WithLabelValues(reasonLabel(networkpb.Reason_REASON_FLOW_LIMIT)).Add(float64(count))

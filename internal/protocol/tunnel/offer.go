@@ -87,6 +87,6 @@ func (s *Session) openWithOffer(t Target) (*Flow, error) {
 		ended(ReasonOf(err))
 		return nil, err
 	}
-	context.AfterFunc(f.ctx, func() { ended(f.reason()) })
+	context.AfterFunc(f.ctx, func() { ended(f.AbortReason()) })
 	return f, nil
 }

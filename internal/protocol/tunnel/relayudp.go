@@ -35,7 +35,7 @@ func (f *Flow) RelayUDP(conn *net.UDPConn) networkpb.Reason {
 	if readFailed || writeFailed {
 		return networkpb.Reason_REASON_UNSPECIFIED
 	}
-	return f.reason()
+	return f.AbortReason()
 }
 
 // abortForSocket passes the error of a UDP socket to the peer. It returns false if the flow had already ended.
@@ -43,7 +43,7 @@ func (f *Flow) abortForSocket(err error) bool {
 	if f.ctx.Err() != nil {
 		return false
 	}
-	f.Abort(reasonOfSocket(err))
+	f.Abort(ReasonOfSocket(err))
 	return true
 }
 

@@ -180,7 +180,7 @@ func TestHostsShareTheStalledFlowsEqually(t *testing.T) {
 	if want := []int{35, 20, 35}; !slices.Equal(got, want) {
 		t.Errorf("the hosts kept %v flows, want %v", got, want)
 	}
-	if reason := third[len(third)-1].reason(); reason != networkpb.Reason_REASON_MEMORY_LIMIT {
+	if reason := third[len(third)-1].AbortReason(); reason != networkpb.Reason_REASON_MEMORY_LIMIT {
 		t.Errorf("the newest flow of the busy host ended with %v", reason)
 	}
 }

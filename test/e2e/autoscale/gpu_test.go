@@ -127,7 +127,7 @@ func (s *gpuSite) joinEdgeMachine() *testbed.Host {
 func (s *gpuSite) awaitGPUStatus(text string) {
 	s.Helper()
 	poll.Eventually(s.T, framework.Timeout, "a status with "+text, func() error {
-		if out, _ := s.Plugin("status", edgeGPUNode); !strings.Contains(out, text) {
+		if out, _ := s.Plugin("status", edgeGPUNode, "--all"); !strings.Contains(out, text) {
 			return poll.ErrNotYet
 		}
 		return nil

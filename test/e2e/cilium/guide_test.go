@@ -41,7 +41,7 @@ func (c cluster) apply(verb, manifest string) {
 func (c cluster) awaitStatus(text string, present bool) {
 	c.Helper()
 	poll.Eventually(c.T, framework.Timeout, fmt.Sprintf("status has %q: %t", text, present), func() error {
-		out, _ := c.Plugin("status", hostNode) // only the text matters
+		out, _ := c.Plugin("status", hostNode, "--all") // only the text matters
 		if strings.Contains(out, text) != present || !strings.Contains(out, hostNode) {
 			return fmt.Errorf("it prints:\n%s", out)
 		}

@@ -46,7 +46,7 @@ func TestRestartNeedsConsentPermissionAndTheLink(t *testing.T) {
 	node.RestartNodeProcess(t)
 	awaitPluginFailure(f, "set --allow-upgrades on the host", "restart", name)
 	awaitPluginFailure(f, "set --allow-upgrades on the host", "restart", name, "--reboot")
-	awaitPluginFailure(f, "containerd's journal: reading the journal: host policy does not allow", "status", name)
+	awaitPluginFailure(f, "containerd's journal: reading the journal: host policy does not allow", "status", name, "--all")
 
 	node.KillHostProcess(t)
 	awaitPluginFailure(f, "the host is offline, so nothing was restarted", "restart", name)
@@ -54,7 +54,7 @@ func TestRestartNeedsConsentPermissionAndTheLink(t *testing.T) {
 	framework.AllowUpgrades(t, node)
 	framework.Must(t, node.RestartHostProcess(t.Context()))
 	awaitPluginFailure(f, withoutSystemd, "restart", name)
-	awaitPluginFailure(f, "containerd's journal: reading the journal: "+withoutSystemd, "status", name)
+	awaitPluginFailure(f, "containerd's journal: reading the journal: "+withoutSystemd, "status", name, "--all")
 
 	user := "--as=" + f.Namespace
 	grant := func(role, verb, resources string) {

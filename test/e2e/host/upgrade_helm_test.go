@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -77,6 +78,10 @@ func TestHelmUpgradesHosts(t *testing.T) {
 		}
 		return nil
 	})
+	wait := []string{"wait", "--namespace", p.Namespace, "--pool", pool, "--timeout=3m"}
+	if out, err := f.Plugin(wait...); err == nil || !strings.Contains(out, "did not confirm the new binary") {
+		t.Errorf("kubectl tombolo wait has returned %v, want the reason of the failure", err)
+	}
 	helmUpgrade("hostUpgrades.maxParallel=2") // keeps the failure
 	f.Kubectl("annotate", "node", single.NodeName, upgrade.AnnotationHold+"-")
 	framework.AwaitUpgradeState(f, single.NodeName, upgrade.Stopped, "The upgrade of "+badNode)
@@ -114,6 +119,9 @@ func TestHelmUpgradesHosts(t *testing.T) {
 
 	p.Helm("rollback", p.Name, "3", "--namespace", p.Namespace, "--wait", "--timeout", framework.HelmTimeout)
 	f.Kubectl("annotate", "node", heldNode, upgrade.AnnotationHold+"-")
+	if out, err := f.Plugin(wait...); err != nil || !strings.Contains(out, "2 of 2 hosts") {
+		t.Errorf("kubectl tombolo wait has returned %v, want both hosts of the pool at their Nodes' version", err)
+	}
 	framework.AwaitHostVersion(f, framework.ImageVersion, badNode, heldNode, single.NodeName)
 	if hosts := peak(); hosts != 1 {
 		t.Errorf("%d hosts had a new binary at once, want 1", hosts)

@@ -69,10 +69,10 @@ func TestInstallationNamesConflicts(t *testing.T) {
 		"first":  release("first", internal),
 		"second": release("second", internal, external, "cluster.ignoreOtherNetworkPolicies=true"),
 	} {
-		warns := strings.Contains(r.Helm("upgrade", append(args, "--install")...), "is public")
+		r.Helm("upgrade", append(args, "--install")...)
 		both := strings.Contains(kubectl("", "get", "services", "-n", name, "-o", "yaml"), "aws-load-balancer-internal")
-		if isNew := name == "second"; both != isNew || warns == isNew {
-			t.Errorf("release %s: the Service has both annotations: %t; the notes warn: %t", name, both, warns)
+		if isNew := name == "second"; both != isNew {
+			t.Errorf("release %s: the Service has both annotations: %t", name, both)
 		}
 	}
 

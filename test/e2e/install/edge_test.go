@@ -121,7 +121,7 @@ func (s *sites) openShops() {
 func (s *sites) watch() {
 	s.requireOutputInOrder(s.followEdge("kubectl tombolo status -l"), "DOWN-FOR", "edge-0 ", " True ", " Up ", " Standby ")
 	// The exit status 3 reports a failed check, and those of the disk and the cgroups depend on the test's machine.
-	repair := s.replaced(s.block(edgePage, "kubectl tombolo status edge-0"), "status edge-0", "status edge-0 || test $? = 3")
+	repair := s.replaced(s.block(edgePage, "kubectl tombolo status edge-0"), "status edge-0 --all", "status edge-0 --all || test $? = 3")
 	s.requireOutputInOrder(s.shell(repair), "edge-0", "containerd")
 }
 

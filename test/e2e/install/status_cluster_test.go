@@ -39,7 +39,7 @@ func TestKubectlPluginStatusClusterChecks(t *testing.T) {
 	st := statusTest{framework.NewFixture(t, s), framework.KubectlPluginDir(t)}
 	st.Kubectl("taint", "node", s.NodeName, "virtual-kubelet.io/provider=tombolo:NoSchedule")
 	st.createAddOns()
-	node := []string{s.NodeName}
+	node := []string{s.NodeName, "--all"}
 	subject := `WARNING +daemonsets +DaemonSet ` + st.Namespace
 
 	output := st.awaitStatus(anyReport, node,
@@ -75,7 +75,7 @@ func TestKubectlPluginStatusClusterChecks(t *testing.T) {
 	operator, policies := framework.UniqueName(t), framework.UniqueName(t)
 	st.Kubectl("create", "clusterrole", operator, "--verb=get", "--resource=nodes,nodes/proxy")
 	st.Kubectl("create", "clusterrolebinding", operator, "--clusterrole="+operator, "--user="+operator)
-	st.awaitStatus(anyReport, []string{s.NodeName, "--as", operator}, `skipped +daemonsets +you lack the permission to list daemonsets`,
+	st.awaitStatus(anyReport, []string{s.NodeName, "--all", "--as", operator}, `skipped +daemonsets +you lack the permission to list daemonsets`,
 		`WARNING +networkpolicy .*you lack the permission to list networkpolicies`, `WARNING +pod-ips`)
 
 	st.Kubectl("create", "clusterrole", policies, "--verb=get,list,watch", "--resource=pods,nodes,namespaces,networkpolicies")

@@ -63,7 +63,7 @@ func TestKubectlPluginStatus(t *testing.T) {
 	}
 
 	file := filepath.Join(t.TempDir(), "bundle.tar.gz")
-	s.awaitStatus(anyReport, []string{open.NodeName}, `ok +link +tls://\S+ is reachable`, `ok +runtime`, `ok +network +the data path works`,
+	s.awaitStatus(anyReport, []string{open.NodeName, "--all"}, `ok +link +tls://\S+ is reachable`, `ok +runtime`, `ok +network +the data path works`,
 		`ok +offline`, `ok +certificates +the host certificate`, `ok +rights +[0-9]+ permission checks passed`, `Host log:\ntime=`)
 	s.awaitStatus(anyReport, []string{open.NodeName, "--bundle", file}, "Saved ")
 	content, err := exec.CommandContext(t.Context(), "tar", "-xzOf", file).Output()
@@ -73,7 +73,7 @@ func TestKubectlPluginStatus(t *testing.T) {
 			t.Errorf("the bundle contains %q: %t, want %t", text, !want, want)
 		}
 	}
-	s.awaitStatus(anyReport, []string{guarded.NodeName}, `ok +link +reverse://`, `ok +certificates +the host certificate`, `Host log: .*set allow.nodeLogs`,
+	s.awaitStatus(anyReport, []string{guarded.NodeName, "--all"}, `ok +link +reverse://`, `ok +certificates +the host certificate`, `Host log: .*set allow.nodeLogs`,
 		`WARNING +pod-ips +Tombolo carries no traffic .* its own CNI`)
 	if metrics := s.NodeMetrics(); !strings.Contains(metrics, "tombolo_node_link_losses_total 0") {
 		t.Error("the checks interrupted the link")
@@ -91,8 +91,8 @@ func TestKubectlPluginStatus(t *testing.T) {
 
 	framework.Must(t, guarded.Host.Disconnect(t.Context()))
 	s.awaitStatus(0, []string{"-l", selector}, guarded.NodeName+` +- +False +Down +- .* [0-9]+d +[0-9ms]+\n`, open.NodeName+` +- +True +Up`)
-	out := s.awaitStatus(3, []string{guarded.NodeName}, `Link: link to host \S+ is down since`, `FAILED +link`,
-		`tombolo host status`, `ok +api`, `Host log: .*is down since(?s:.*)\nFAILED +link`)
+	out := s.awaitStatus(3, []string{guarded.NodeName, "--all"}, `Link: link to host \S+ is down since`, `FAILED +link`,
+		`tombolo host status`, `ok +api`, `\nFAILED +link(?s:.*)Host log: .*is down since`)
 	guarded.KillNodeProcess(t)
 	guarded.RestartNodeProcess(t)
 	since := regexp.MustCompile(`Link: link to host \S+ is down since \S+`).FindString(out)
@@ -120,7 +120,7 @@ func (s statusTest) requireUnreadyPodsNamed(selector string) {
 		`WARNING +pods +pod \S+/mount: ContainerCreating.*last warning: FailedMount: .*"absent" not found`,
 		`WARNING +pods +pod \S+/stuck: Terminating`)
 	s.Kubectl("delete", "pods", "crash", "mount", "stuck", "--grace-period=1")
-	s.awaitStatus(anyReport, []string{s.NodeName}, `ok +pods`)
+	s.awaitStatus(anyReport, []string{s.NodeName, "--all"}, `ok +pods`)
 }
 
 // anyReport accepts the exit codes 0 and 3, because the test machine may fail a check, such as that of its disk.

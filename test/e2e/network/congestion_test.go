@@ -66,7 +66,7 @@ func awaitCongestionControl(t *testing.T, node *framework.Node, want string) {
 	t.Helper()
 	plugin := filepath.Join(framework.KubectlPluginDir(t), "kubectl-tombolo")
 	poll.Eventually(t, framework.ReadyTimeout, fmt.Sprintf("the line %q in the status", want), func() error {
-		status := exec.CommandContext(t.Context(), plugin, "status", node.NodeName)
+		status := exec.CommandContext(t.Context(), plugin, "status", node.NodeName, "--all")
 		status.Env = append(os.Environ(), "KUBECONFIG="+node.Env.Cluster.Kubeconfig())
 		out, err := status.CombinedOutput() // the test machine may fail a check, such as that of its disk
 		got := ""

@@ -128,7 +128,7 @@ func requireNetworkChecks(fixture *framework.Fixture, namespace string) {
 		Cmd:         []string{"tombolo", "check", "-o", "json"},
 	})
 	framework.Must(fixture.T, err)
-	var report struct{ Findings []diagnostics.Finding }
+	var report struct{ Findings diagnostics.Findings }
 	if err := json.Unmarshal(response.GetStdout(), &report); err != nil {
 		fixture.Fatalf("decoding the report: %v:\n%s%s", err, response.GetStdout(), response.GetStderr())
 	}

@@ -44,7 +44,7 @@ func TestREADMEInstall(t *testing.T) {
 		testnet.AwaitProbe(worker, onWorker, "name tcp on-host:80 1", onHost.Pod.Name)
 	}
 	awaitBothDirections()
-	awaitDocumentedStatus(host, "ok       link")
+	awaitDocumentedStatus(host, "ok       link", "--all")
 
 	t.Log("The pod outlasts a dropped link, and the traffic resumes.")
 	framework.Must(t, host.Host.Disconnect(t.Context()))
@@ -62,11 +62,11 @@ func TestREADMEInstall(t *testing.T) {
 }
 
 // awaitDocumentedStatus waits until kubectl tombolo status prints the manual's example that has a line.
-func awaitDocumentedStatus(host *framework.Fixture, line string) {
+func awaitDocumentedStatus(host *framework.Fixture, line string, flags ...string) {
 	host.Helper()
 	example := string(framework.DocBlock(host.T, repo.Path("docs/troubleshooting.md"), line))
 	poll.Eventually(host.T, framework.Timeout, "the status of the manual", func() error {
-		out, _ := host.Plugin("status", host.NodeName) // a failed check sets the exit status
+		out, _ := host.Plugin(append([]string{"status", host.NodeName}, flags...)...) // a failed check sets the exit status
 		if !docs.ShowsOutput(example, out) {
 			return fmt.Errorf("the status is:\n%s\nthe manual shows:\n%s", out, example)
 		}

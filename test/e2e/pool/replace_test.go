@@ -169,6 +169,10 @@ func (s *shops) replaceBerlin(t *testing.T) {
 	}
 	containers := runningOn(t, winner)
 	framework.Must(t, s.berlin.Reconnect(t.Context()))
+	framework.AwaitLog(t, s.berlin.Process, "Another machine has replaced this host")
+	poll.Until(t, framework.Timeout, "the event of the old machine's return", func() bool {
+		return s.kubectl(t, "get", "events", "-A", "-o", "name", "--field-selector=reason=ReplacedHostReturned,involvedObject.name="+name) != ""
+	})
 	framework.AwaitLog(t, s.berlin.Process, "Removed the pods of the former node")
 	s.awaitSite(t, "berlin", winner)
 	if runningOn(t, s.berlin) != "" || runningOn(t, winner) != containers {

@@ -26,25 +26,25 @@ type workloadLists struct {
 }
 
 // chartFindings runs the checks that concern no single node.
-func chartFindings(ctx context.Context, client kubernetes.Interface, discover discoverFunc) []diagnostics.Finding {
-	lists := listWorkloads(ctx, client)
+func chartFindings(ctx context.Context, client kubernetes.Interface, discover discoverFunc) diagnostics.Findings {
+	lists := listWorkloads(ctx, client, metav1.NamespaceAll)
 	return append(outdatedFindings(ctx, client, lists), helmFindings(ctx, client, lists, discover)...)
 }
 
-func listWorkloads(ctx context.Context, client kubernetes.Interface) *workloadLists {
+func listWorkloads(ctx context.Context, client kubernetes.Interface, namespace string) *workloadLists {
 	lists := &workloadLists{}
 	options := metav1.ListOptions{LabelSelector: chartObjects}
-	if list, err := client.AppsV1().StatefulSets("").List(ctx, options); err != nil {
+	if list, err := client.AppsV1().StatefulSets(namespace).List(ctx, options); err != nil {
 		lists.poolsErr = RequestError("list statefulsets in all namespaces", err)
 	} else {
 		lists.pools = list.Items
 	}
-	if list, err := client.AppsV1().Deployments("").List(ctx, options); err != nil {
+	if list, err := client.AppsV1().Deployments(namespace).List(ctx, options); err != nil {
 		lists.deploymentsErr = RequestError("list deployments in all namespaces", err)
 	} else {
 		lists.deployments = list.Items
 	}
-	if list, err := client.AppsV1().DaemonSets("").List(ctx, options); err != nil {
+	if list, err := client.AppsV1().DaemonSets(namespace).List(ctx, options); err != nil {
 		lists.gatewaysErr = RequestError("list daemonsets in all namespaces", err)
 	} else {
 		lists.gateways = list.Items

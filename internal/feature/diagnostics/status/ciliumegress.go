@@ -34,7 +34,7 @@ func (v *clusterView) observeNamespaces(ctx context.Context, client kubernetes.I
 }
 
 // ciliumEgressFindings names the policies that allow a pod of this node as a destination only by its labels, which Cilium does not know.
-func (v *clusterView) ciliumEgressFindings() []diagnostics.Finding {
+func (v *clusterView) ciliumEgressFindings() diagnostics.Findings {
 	if !v.hasCilium() {
 		return nil
 	}

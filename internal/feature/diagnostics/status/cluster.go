@@ -31,8 +31,8 @@ const (
 
 // The plugin's own checks.
 const (
-	checkPolicies   diagnostics.Check = "networkpolicy"
-	checkPodIPs     diagnostics.Check = "pod-ips"
+	checkPolicies                     = diagnostics.CheckPolicy
+	checkPodIPs                       = diagnostics.CheckPodIPs
 	checkMetrics    diagnostics.Check = "metrics"
 	checkDaemonSets diagnostics.Check = "daemonsets"
 	checkWebhooks   diagnostics.Check = "webhooks"
@@ -116,12 +116,12 @@ func RequestError(request string, err error) error {
 	return fmt.Errorf("failed to %s: %w", request, err)
 }
 
-func (v *clusterView) findings() []diagnostics.Finding {
+func (v *clusterView) findings() diagnostics.Findings {
 	return slices.Concat(v.networkFindings(), v.ciliumEgressFindings(), v.cloudFindings(), v.cniFindings(),
 		v.metricsFindings(), v.daemonSetFindings(), v.gpuFindings(), v.podFindings())
 }
 
-func (v *clusterView) metricsFindings() []diagnostics.Finding {
+func (v *clusterView) metricsFindings() diagnostics.Findings {
 	const effect = ", so kubectl top and the HPA lack this node's pods"
 	switch {
 	case v.metricsErr == nil:
@@ -139,11 +139,6 @@ func (v *clusterView) metricsFindings() []diagnostics.Finding {
 		return checkMetrics.Skip("the Node has no resource metrics, and is not Ready")
 	}
 	return checkMetrics.Warn("the Node has no resource metrics"+effect, "metrics-server needs a signed serving certificate: "+
-		enable("identity.approver.enabled", "--rotate-server-certificates")+
+		diagnostics.Enable("identity.approver.enabled", "--rotate-server-certificates")+
 		". If the node has one and is older than two minutes, read the log of metrics-server; see docs/add-ons.md")
-}
-
-// enable returns the remedy for a setting of the full profile.
-func enable(value, flag string) string {
-	return fmt.Sprintf("set the chart value %s=true (node flag %s)", value, flag)
 }

@@ -25,7 +25,7 @@ const policyDenial = "host policy does not allow"
 // namesElsewhere limits the list of DaemonSets for other nodes, of which a fleet has one per site.
 const namesElsewhere = 20
 
-func (v *clusterView) daemonSetFindings() (findings []diagnostics.Finding) {
+func (v *clusterView) daemonSetFindings() (findings diagnostics.Findings) {
 	if err := cmp.Or(v.daemonSetsErr, v.podsErr); err != nil {
 		return checkDaemonSets.Skip(err.Error())
 	}
@@ -77,7 +77,7 @@ func (v *clusterView) podOf(ds *appsv1.DaemonSet) (newest *v1.Pod) {
 	return newest
 }
 
-func (v *clusterView) absent(ds *appsv1.DaemonSet, place placement) []diagnostics.Finding {
+func (v *clusterView) absent(ds *appsv1.DaemonSet, place placement) diagnostics.Findings {
 	subject := "DaemonSet " + qualifiedName(ds) + " is absent"
 	switch {
 	case len(place.obstacles) > 0:
@@ -91,7 +91,7 @@ func (v *clusterView) absent(ds *appsv1.DaemonSet, place placement) []diagnostic
 }
 
 // blocked explains a pod that is not ready.
-func (v *clusterView) blocked(ds *appsv1.DaemonSet, pod *v1.Pod) []diagnostics.Finding {
+func (v *clusterView) blocked(ds *appsv1.DaemonSet, pod *v1.Pod) diagnostics.Findings {
 	subject := "DaemonSet " + qualifiedName(ds)
 	scope := "this node"
 	if metav1.HasLabel(v.node.ObjectMeta, labelVirtualNode) {

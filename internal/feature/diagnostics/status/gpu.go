@@ -20,7 +20,7 @@ const (
 )
 
 // gpuFindings names the first missing step between a host's GPUs and the Node's allocatable resources.
-func (v *clusterView) gpuFindings() []diagnostics.Finding {
+func (v *clusterView) gpuFindings() diagnostics.Findings {
 	problem, remedy := v.row.GPU.Problem()
 	plugin := v.findPod("device-plugin", "nvidia")
 	switch allocatable := countGPUs(v.node.Status.Allocatable); {
@@ -41,7 +41,7 @@ func (v *clusterView) gpuFindings() []diagnostics.Finding {
 		"install its chart with the values in deploy/nvidia.yaml, and let it tolerate the Node's taints; see docs/gpus.md")
 }
 
-func (v *clusterView) pluginFindings(plugin *v1.Pod) []diagnostics.Finding {
+func (v *clusterView) pluginFindings(plugin *v1.Pod) diagnostics.Findings {
 	readLog := fmt.Sprintf("run: kubectl -n %s logs %s", plugin.Namespace, plugin.Name)
 	if problem := diagnostics.ProblemOf(plugin); problem != nil {
 		return checkGPU.Warn(noGPU+"the pod of NVIDIA's device plugin is not ready: "+problem.Explain(""), readLog)

@@ -58,11 +58,11 @@ type helmView struct {
 	// slotPods are the pods of the pools whose autoscaler sets the replicas.
 	slotPods []v1.Pod
 	// skipped has a finding for each request that failed.
-	skipped []diagnostics.Finding
+	skipped diagnostics.Findings
 }
 
 // helmFindings reports the chart values that do not suit the cluster.
-func helmFindings(ctx context.Context, client kubernetes.Interface, lists *workloadLists, discover discoverFunc) []diagnostics.Finding {
+func helmFindings(ctx context.Context, client kubernetes.Interface, lists *workloadLists, discover discoverFunc) diagnostics.Findings {
 	v := &helmView{}
 	v.addWorkloads(lists)
 	if len(v.workloads) == 0 {

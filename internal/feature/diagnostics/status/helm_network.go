@@ -52,14 +52,14 @@ func (w *chartWorkload) podPool() []string {
 }
 
 // PodPoolFindings returns only the findings of the pod pool's size. It has none for a user who may not list the chart's workloads.
-func PodPoolFindings(ctx context.Context, client kubernetes.Interface) []diagnostics.Finding {
+func PodPoolFindings(ctx context.Context, client kubernetes.Interface) diagnostics.Findings {
 	v := &helmView{}
-	v.addWorkloads(listWorkloads(ctx, client))
+	v.addWorkloads(listWorkloads(ctx, client, ""))
 	return v.podPoolFindings()
 }
 
 // podPoolFindings warns about each CIDR of a pod pool that has fewer blocks than all Helm releases have nodes and slots in it.
-func (v *helmView) podPoolFindings() (findings []diagnostics.Finding) {
+func (v *helmView) podPoolFindings() (findings diagnostics.Findings) {
 	hosts := map[string]int{}
 	for _, w := range v.workloads {
 		for _, cidr := range w.podPool() {
@@ -83,7 +83,7 @@ func (v *helmView) podPoolFindings() (findings []diagnostics.Finding) {
 }
 
 // gatewayFindings names the gateways that cannot relay ping. That is no warning, because an admission policy may require it.
-func (v *helmView) gatewayFindings() (findings []diagnostics.Finding) {
+func (v *helmView) gatewayFindings() (findings diagnostics.Findings) {
 	for _, w := range v.workloads {
 		security := w.container.SecurityContext
 		if w.role == roleGateway && security != nil && security.Capabilities != nil && !slices.Contains(security.Capabilities.Add, "NET_RAW") {
@@ -95,7 +95,7 @@ func (v *helmView) gatewayFindings() (findings []diagnostics.Finding) {
 }
 
 // balancerFindings warns about the load balancers on EKS that may have another scheme than intended. The chart does not change an existing one.
-func (v *helmView) balancerFindings() (findings []diagnostics.Finding) {
+func (v *helmView) balancerFindings() (findings diagnostics.Findings) {
 	if v.server.Platform() != platform.EKS {
 		return nil
 	}
@@ -118,7 +118,7 @@ func (v *helmView) balancerFindings() (findings []diagnostics.Finding) {
 }
 
 // ingressFindings warns about the pools' Ingresses that a cloud's controller serves with unsuitable defaults.
-func (v *helmView) ingressFindings() (findings []diagnostics.Finding) {
+func (v *helmView) ingressFindings() (findings diagnostics.Findings) {
 	for i := range v.ingresses {
 		ingress := &v.ingresses[i]
 		backend := slices.IndexFunc(v.services, func(s v1.Service) bool { return qualifiedName(&s) == qualifiedName(ingress) })
@@ -139,7 +139,7 @@ func (v *helmView) ingressFindings() (findings []diagnostics.Finding) {
 	return findings
 }
 
-func albFindings(ingress *networkingv1.Ingress, service *v1.Service) (findings []diagnostics.Finding) {
+func albFindings(ingress *networkingv1.Ingress, service *v1.Service) (findings diagnostics.Findings) {
 	subject := "the ALB of Ingress " + qualifiedName(ingress)
 	if ingress.Annotations[albPrefix+"scheme"] == "" {
 		findings = checkHelm.Warn(subject+" is internal by default, so hosts outside the VPC cannot reach it",
@@ -163,7 +163,7 @@ func hasKeyContaining(annotations map[string]string, text string) bool {
 }
 
 // ipBlockFindings warns about the NetworkPolicy rules whose ipBlocks must match nodes, which Cilium's do not.
-func (v *helmView) ipBlockFindings() (findings []diagnostics.Finding) {
+func (v *helmView) ipBlockFindings() (findings diagnostics.Findings) {
 	for i := range v.ciliumPolicies {
 		policy := &v.ciliumPolicies[i]
 		for _, rule := range policy.Spec.Ingress {

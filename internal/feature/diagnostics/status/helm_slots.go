@@ -30,7 +30,7 @@ func (v *helmView) observeSlotPods(ctx context.Context, client kubernetes.Interf
 }
 
 // slotPodFindings reports each pool with slots on demand that cannot grow, because one of its pods does not start.
-func (v *helmView) slotPodFindings() (findings []diagnostics.Finding) {
+func (v *helmView) slotPodFindings() (findings diagnostics.Findings) {
 	for i := range v.pools {
 		pool := &v.pools[i]
 		if _, onDemand := poolstore.StatedSize(pool); !onDemand {

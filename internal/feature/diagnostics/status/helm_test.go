@@ -54,7 +54,7 @@ func installChart(t *testing.T, kubeVersion, values string) *fake.Clientset {
 // requireReleaseFindings checks that there is exactly one finding for each text, in that order.
 func requireReleaseFindings(t *testing.T, client *fake.Clientset, want ...string) {
 	t.Helper()
-	findings := helmFindings(t.Context(), client, listWorkloads(t.Context(), client), discoverOnce(t.Context(), client))
+	findings := helmFindings(t.Context(), client, listWorkloads(t.Context(), client, ""), discoverOnce(t.Context(), client))
 	if len(findings) != len(want) {
 		t.Fatalf("got %+v, want %q", findings, want)
 	}
@@ -67,7 +67,7 @@ func requireReleaseFindings(t *testing.T, client *fake.Clientset, want ...string
 
 func TestStatusKnowsTheChartsDefaultRequests(t *testing.T) {
 	v := &helmView{}
-	v.addWorkloads(listWorkloads(t.Context(), installChart(t, "v1.37.0", everyRole)))
+	v.addWorkloads(listWorkloads(t.Context(), installChart(t, "v1.37.0", everyRole), ""))
 	if len(v.workloads) != len(chartRequests) {
 		t.Errorf("got %d workloads, want one for each of the %d roles", len(v.workloads), len(chartRequests))
 	}

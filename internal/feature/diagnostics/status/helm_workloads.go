@@ -49,7 +49,7 @@ func (w *chartWorkload) request(name v1.ResourceName) *resource.Quantity {
 }
 
 // requestFindings has one warning for each role whose workloads request less than the defaults.
-func (v *helmView) requestFindings() (findings []diagnostics.Finding) {
+func (v *helmView) requestFindings() (findings diagnostics.Findings) {
 	low := map[workloadRole][]string{}
 	for _, w := range v.workloads {
 		want := chartRequests[w.role]
@@ -71,7 +71,7 @@ func (v *helmView) requestFindings() (findings []diagnostics.Finding) {
 	return findings
 }
 
-func (v *helmView) priorityFindings() []diagnostics.Finding {
+func (v *helmView) priorityFindings() diagnostics.Findings {
 	var names []string
 	for _, w := range v.workloads {
 		if w.hosts > 0 && w.priorityClass == "" {
@@ -87,7 +87,7 @@ func (v *helmView) priorityFindings() []diagnostics.Finding {
 }
 
 // poolFindings reports what a large pool costs, and a rollout that Kubernetes does not continue.
-func (v *helmView) poolFindings() (findings []diagnostics.Finding) {
+func (v *helmView) poolFindings() (findings diagnostics.Findings) {
 	for _, w := range v.workloads {
 		if w.hosts > largePool && !w.onDemand {
 			findings = append(findings, checkHelm.OK(fmt.Sprintf("each of the %d slots of %s reserves %s of CPU, also while it is free",

@@ -27,7 +27,7 @@ func fromYAML[T any](t *testing.T, text string) (value T) {
 }
 
 // requireProblem checks that at most one finding is not ok, and that it has the text want.
-func requireProblem(t *testing.T, findings []diagnostics.Finding, want string) {
+func requireProblem(t *testing.T, findings diagnostics.Findings, want string) {
 	t.Helper()
 	var got []string
 	for _, f := range findings {

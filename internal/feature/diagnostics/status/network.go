@@ -18,12 +18,9 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-const (
-	useBuiltInNetwork = "remove the host's CNI configuration to get the built-in pod network"
-	noInbound         = "ordinary nodes and their pods cannot reach the pod IPs of this node"
-)
+const noInbound = "ordinary nodes and their pods cannot reach the pod IPs of this node"
 
-func (v *clusterView) networkFindings() []diagnostics.Finding {
+func (v *clusterView) networkFindings() diagnostics.Findings {
 	var unknown string
 	switch n := v.row.Network; {
 	case v.row.Error != "":
@@ -40,15 +37,15 @@ func (v *clusterView) networkFindings() []diagnostics.Finding {
 	return slices.Concat(checkPolicies.Skip(unknown), checkPodIPs.Skip(unknown))
 }
 
-func (v *clusterView) policyFindings(n *diagnostics.Network) []diagnostics.Finding {
+func (v *clusterView) policyFindings(n *diagnostics.Network) diagnostics.Findings {
 	message := "this node does not enforce NetworkPolicies"
-	remedy := enable("cluster.enforceNetworkPolicy", "--network-policy")
+	remedy := diagnostics.Enable("cluster.enforceNetworkPolicy", "--network-policy")
 	switch {
 	case n.OwnCNI && n.NetworkPolicy:
 		message += " for traffic that does not cross the link"
-		remedy = "unless the host's own CNI enforces them, " + useBuiltInNetwork
+		remedy = "unless the host's own CNI enforces them, " + diagnostics.UseBuiltInNetwork
 	case n.OwnCNI:
-		remedy = "unless the host's own CNI enforces them, " + useBuiltInNetwork + ", and " + remedy
+		remedy = "unless the host's own CNI enforces them, " + diagnostics.UseBuiltInNetwork + ", and " + remedy
 	case len(n.PolicyProblems) > 0:
 		return checkPolicies.Warn(strings.Join(n.PolicyProblems, "; "), "see docs/network-policy.md")
 	case n.NetworkPolicy:
@@ -89,10 +86,10 @@ func (v *clusterView) selectsAPod(policy *networkingv1.NetworkPolicy) bool {
 	})
 }
 
-func (v *clusterView) podIPFindings(n *diagnostics.Network) []diagnostics.Finding {
+func (v *clusterView) podIPFindings(n *diagnostics.Network) diagnostics.Findings {
 	const off = "Tombolo carries no traffic between this node's pods and the cluster, in either direction: "
-	const route = "unless you route the pod CIDRs yourself, " + useBuiltInNetwork
-	var findings []diagnostics.Finding
+	const route = "unless you route the pod CIDRs yourself, " + diagnostics.UseBuiltInNetwork
+	var findings diagnostics.Findings
 	switch {
 	case n.Off != "" && n.OwnCNI:
 		return checkPodIPs.Warn(off+n.Off, route)
@@ -101,7 +98,7 @@ func (v *clusterView) podIPFindings(n *diagnostics.Network) []diagnostics.Findin
 	case n.OwnCNI:
 		findings = checkPodIPs.Warn("the gateway cannot reach the pod IPs of a host with its own CNI", route)
 	case n.Gateway == "":
-		findings = checkPodIPs.Warn(noInbound, enable("gateway.enabled", "--gateway-service-account"))
+		findings = checkPodIPs.Warn(noInbound, diagnostics.Inbound{HostAccepts: true}.Obstacle().Text())
 	case n.NoInbound != "":
 		findings = checkPodIPs.Warn(noInbound, n.NoInbound)
 	default:
@@ -109,7 +106,7 @@ func (v *clusterView) podIPFindings(n *diagnostics.Network) []diagnostics.Findin
 	}
 	if !n.PodToPod {
 		findings = append(findings, checkPodIPs.Warn("this node's pods cannot reach pod IPs on ordinary nodes, except those of headless Services",
-			enable("cluster.podToPod", "--pod-to-pod"))...)
+			diagnostics.Enable("cluster.podToPod", "--pod-to-pod"))...)
 	}
 	for _, problem := range n.TrafficProblems {
 		findings = append(findings, checkPodIPs.Warn(problem, "see docs/network.md")...)
@@ -122,7 +119,7 @@ func (v *clusterView) podIPFindings(n *diagnostics.Network) []diagnostics.Findin
 }
 
 // gatewayFindings returns nothing if all gateways with the service account are ready.
-func (v *clusterView) gatewayFindings(account string) []diagnostics.Finding {
+func (v *clusterView) gatewayFindings(account string) diagnostics.Findings {
 	if v.daemonSetsErr != nil {
 		return checkPodIPs.Skip("the gateways were not checked: " + v.daemonSetsErr.Error())
 	}
@@ -142,7 +139,7 @@ func (v *clusterView) gatewayFindings(account string) []diagnostics.Finding {
 }
 
 // hostNetworkFindings reports a missing direction of the host network only if a running pod is affected.
-func (v *clusterView) hostNetworkFindings(n *diagnostics.Network) (findings []diagnostics.Finding) {
+func (v *clusterView) hostNetworkFindings(n *diagnostics.Network) (findings diagnostics.Findings) {
 	var clients, servers []string
 	for i := range v.pods {
 		pod := &v.pods[i]
@@ -155,12 +152,10 @@ func (v *clusterView) hostNetworkFindings(n *diagnostics.Network) (findings []di
 		}
 	}
 	if len(clients) > 0 && !n.HostNetworkRoutes {
-		findings = checkPodIPs.Warn("hostNetwork pods cannot reach the cluster's Services and pod IPs: "+abbreviate(clients),
-			enable("cluster.hostNetworkRoutes", "--host-network-routes"))
+		findings = diagnostics.NoHostRoutes(abbreviate(clients))
 	}
 	if len(servers) > 0 && !n.HostNetworkInbound {
-		message := "the cluster reaches hostNetwork pods only if it has a route to the host: " + abbreviate(servers)
-		findings = append(findings, checkPodIPs.Warn(message, enable("cluster.hostNetworkInbound", "--host-network-inbound"))...)
+		findings = append(findings, diagnostics.NoHostInbound(abbreviate(servers))...)
 	}
 	return findings
 }
@@ -172,7 +167,7 @@ func NetworkWarnings(n *diagnostics.Network) (warnings []string) {
 	}
 	if n.OwnCNI && n.Off != "" && !n.Failed && !n.Disabled {
 		warnings = append(warnings, "pods reach the cluster's Services and DNS only over your own routes, because "+n.Off+
-			", or "+useBuiltInNetwork)
+			", or "+diagnostics.UseBuiltInNetwork)
 	}
 	if n.Off == "" && n.Gateway != "" && n.NoInbound != "" {
 		warnings = append(warnings, noInbound+": "+n.NoInbound)

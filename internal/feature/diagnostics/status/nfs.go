@@ -39,7 +39,7 @@ func (r *Row) nfsWarning(rows []Row) string {
 }
 
 // nfsFindings queries the other nodes only if this node's host mounts a share.
-func nfsFindings(ctx context.Context, client kubernetes.Interface, row Row) []diagnostics.Finding {
+func nfsFindings(ctx context.Context, client kubernetes.Interface, row Row) diagnostics.Findings {
 	if row.NFSClientID == "" {
 		return nil
 	}

@@ -20,7 +20,7 @@ import (
 const checkMachines diagnostics.Check = "machines"
 
 // orphanFindings names the machines that have no autoscaler, in all namespaces.
-func orphanFindings(ctx context.Context, client kubernetes.Interface) (findings []diagnostics.Finding) {
+func orphanFindings(ctx context.Context, client kubernetes.Interface) (findings diagnostics.Findings) {
 	pools, err := inventory.FindOrphaned(ctx, client, "")
 	if err != nil {
 		return checkMachines.Skip(err.Error())
@@ -38,7 +38,7 @@ func orphanFindings(ctx context.Context, client kubernetes.Interface) (findings 
 // OrphanWarning returns the finding about the machines of a pool without an autoscaler, if it has any.
 func OrphanWarning(
 	ctx context.Context, client kubernetes.Interface, pool poolstore.Pool, machines []inventory.Machine,
-) []diagnostics.Finding {
+) diagnostics.Findings {
 	if len(machines) == 0 {
 		return nil
 	}

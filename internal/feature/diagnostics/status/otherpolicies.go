@@ -17,7 +17,7 @@ import (
 )
 
 // otherPolicyFindings names each kind of policy that Tombolo does not evaluate, and of which the cluster has an object.
-func otherPolicyFindings(ctx context.Context, client kubernetes.Interface, discover discoverFunc) (findings []diagnostics.Finding) {
+func otherPolicyFindings(ctx context.Context, client kubernetes.Interface, discover discoverFunc) (findings diagnostics.Findings) {
 	// Discovery avoids a denial for an API that the cluster lacks. If discovery fails, the lists decide.
 	kinds := otherpolicy.Kinds()
 	if server, err := discover(); err == nil {

@@ -24,7 +24,7 @@ type onDeleteWorkload struct {
 }
 
 // outdatedFindings names the pods of pools and gateways that wait for an operator, because kubectl rollout status rejects OnDelete.
-func outdatedFindings(ctx context.Context, client kubernetes.Interface, lists *workloadLists) (findings []diagnostics.Finding) {
+func outdatedFindings(ctx context.Context, client kubernetes.Interface, lists *workloadLists) (findings diagnostics.Findings) {
 	workloads, err := onDeleteWorkloads(ctx, client, lists)
 	if err != nil {
 		return checkOutdated.Skip(err.Error())

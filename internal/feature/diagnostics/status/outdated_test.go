@@ -23,11 +23,11 @@ func TestStatusNamesOnlyPodsThatWaitForTheirDeletion(t *testing.T) {
 	for strategy, want := range map[string]string{"OnDelete": "t/w has outdated pods: older ->", "RollingUpdate": ""} {
 		pool := fromYAML[*appsv1.StatefulSet](t, "{"+workload(strategy)+", status: {updateRevision: newer}}")
 		client := fake.NewSimpleClientset(pool, older, newer)
-		requireProblem(t, outdatedFindings(t.Context(), client, listWorkloads(t.Context(), client)), want)
+		requireProblem(t, outdatedFindings(t.Context(), client, listWorkloads(t.Context(), client, "")), want)
 	}
 	rolledBack := fake.NewSimpleClientset(older, newer,
 		fromYAML[*appsv1.DaemonSet](t, "{"+workload("OnDelete")+"}"),
 		fromYAML[*appsv1.ControllerRevision](t, "{"+revision("older")+", revision: 3}"),
 		fromYAML[*appsv1.ControllerRevision](t, "{"+revision("newer")+", revision: 2}"))
-	requireProblem(t, outdatedFindings(t.Context(), rolledBack, listWorkloads(t.Context(), rolledBack)), "t/w has outdated pods: newer ->")
+	requireProblem(t, outdatedFindings(t.Context(), rolledBack, listWorkloads(t.Context(), rolledBack, "")), "t/w has outdated pods: newer ->")
 }

@@ -42,7 +42,7 @@ func (v *clusterView) observePlatform(ctx context.Context, client kubernetes.Int
 }
 
 // cloudFindings reports the cloud controllers that taint or delete the Node although its provider ID is not theirs.
-func (v *clusterView) cloudFindings() (findings []diagnostics.Finding) {
+func (v *clusterView) cloudFindings() (findings diagnostics.Findings) {
 	const deletes = "'s cloud controller manager deletes this Node, and so its pods, while it is NotReady"
 	if v.row.NetworkUnavailable {
 		findings = checkCloud.Warn(routeProblem, routeRemedy)
@@ -76,7 +76,7 @@ func skipsNodeDeletion(ds appsv1.DaemonSet) bool {
 }
 
 // cniFindings reports the conflicts with the cluster's CNI that only the user can resolve. The check daemonsets reports missing input.
-func (v *clusterView) cniFindings() (findings []diagnostics.Finding) {
+func (v *clusterView) cniFindings() (findings diagnostics.Findings) {
 	for i := range v.daemonSets {
 		ds := &v.daemonSets[i]
 		switch pod := v.podOf(ds); {

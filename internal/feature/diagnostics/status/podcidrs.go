@@ -12,7 +12,7 @@ import (
 )
 
 // podCIDRFindings reports the ordinary nodes that have got no pod CIDR, while Tombolo's Nodes hold some that they never use.
-func podCIDRFindings(nodes []v1.Node) []diagnostics.Finding {
+func podCIDRFindings(nodes []v1.Node) diagnostics.Findings {
 	if !slices.ContainsFunc(nodes, func(node v1.Node) bool { return IsTombolo(&node) && node.Spec.PodCIDR != "" }) {
 		return nil
 	}

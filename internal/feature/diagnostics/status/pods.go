@@ -54,7 +54,7 @@ func describeWait(pod, message string) string {
 
 // podFindings has a warning for each pod that is not ready or waits for images. Failed pods share one, because Jobs and evictions can
 // leave many.
-func (v *clusterView) podFindings() (findings []diagnostics.Finding) {
+func (v *clusterView) podFindings() (findings diagnostics.Findings) {
 	if v.podsErr != nil {
 		return checkPods.Skip(v.podsErr.Error())
 	}

@@ -22,7 +22,7 @@ const (
 )
 
 // poolCAFindings warns of the CAs of the pools that match. It omits a pool whose Secret the user may not read.
-func poolCAFindings(ctx context.Context, client kubernetes.Interface, matches func(poolstore.Pool) bool) (findings []diagnostics.Finding) {
+func poolCAFindings(ctx context.Context, client kubernetes.Interface, matches func(poolstore.Pool) bool) (findings diagnostics.Findings) {
 	clk := clock.RealClock{}
 	pools, _ := poolstore.Find(ctx, client, "")
 	for _, pool := range pools {
@@ -41,7 +41,7 @@ func poolCAFindings(ctx context.Context, client kubernetes.Interface, matches fu
 	return findings
 }
 
-func trustFindings(pool poolstore.Pool, trust poolstore.Trust, now time.Time) (findings []diagnostics.Finding) {
+func trustFindings(pool poolstore.Pool, trust poolstore.Trust, now time.Time) (findings diagnostics.Findings) {
 	if end := trust.CA.Certificate().NotAfter; end.Sub(now) < caWarningTime {
 		findings = append(findings, checkPoolCA.Warn(
 			fmt.Sprintf("the CA of pool %s is valid only until %s, after which its hosts cannot renew their certificates", pool.Name, end.Format(time.DateOnly)),

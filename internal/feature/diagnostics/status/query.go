@@ -41,7 +41,7 @@ type List struct {
 	metav1.TypeMeta
 	Items []Row `json:"items"`
 	// ClusterChecks are the findings that concern no single node.
-	ClusterChecks []diagnostics.Finding `json:"clusterChecks,omitempty"`
+	ClusterChecks diagnostics.Findings `json:"clusterChecks,omitempty"`
 }
 
 // Row is the status of a node, without its checks.
@@ -81,15 +81,15 @@ type Row struct {
 type Details struct {
 	metav1.TypeMeta
 	Row
-	Checks       []diagnostics.Finding `json:"checks,omitempty"`
-	ChecksError  string                `json:"checksError,omitempty"`
-	HostLog      []string              `json:"hostLog,omitempty"`
-	HostLogError string                `json:"hostLogError,omitempty"`
+	Checks       diagnostics.Findings `json:"checks,omitempty"`
+	ChecksError  string               `json:"checksError,omitempty"`
+	HostLog      []string             `json:"hostLog,omitempty"`
+	HostLogError string               `json:"hostLogError,omitempty"`
 	// ContainerdLog is the end of containerd's journal.
 	ContainerdLog      []string `json:"containerdLog,omitempty"`
 	ContainerdLogError string   `json:"containerdLogError,omitempty"`
 	// ClusterChecks are the plugin's own findings. None has the status failed.
-	ClusterChecks []diagnostics.Finding `json:"clusterChecks,omitempty"`
+	ClusterChecks diagnostics.Findings `json:"clusterChecks,omitempty"`
 }
 
 func typeMeta(kind string) metav1.TypeMeta {
@@ -132,20 +132,28 @@ func RowOf(node *v1.Node) Row {
 
 // QueryList returns the Tombolo nodes that match a label selector and a pool, either of which may be empty.
 func QueryList(ctx context.Context, client kubernetes.Interface, selector, pool string) (List, error) {
-	list, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{LabelSelector: selector})
+	nodes, hosts, err := listHosts(ctx, client, selector, pool)
 	if err != nil {
-		return List{}, fmt.Errorf("listing the Nodes: %w", err)
+		return List{}, err
 	}
-	hosts := slices.DeleteFunc(slices.Clone(list.Items), func(node v1.Node) bool {
-		return !IsTombolo(&node) || pool != "" && node.Labels[poolstore.LabelPool] != pool
-	})
 	rows := queryNodes(ctx, client, hosts)
 	discover := discoverOnce(ctx, client)
 	findings := slices.Concat(chartFindings(ctx, client, discover), otherPolicyFindings(ctx, client, discover),
-		taintFindings(ctx, client, hosts), podCIDRFindings(list.Items),
+		taintFindings(ctx, client, hosts), podCIDRFindings(nodes),
 		orphanFindings(ctx, client), uninstallFindings(ctx, client), rolloutFindings(ctx, client), systemPodFindings(ctx, client))
 	findings = append(findings, poolCAFindings(ctx, client, func(p poolstore.Pool) bool { return pool == "" || p.Name == pool })...)
 	return List{TypeMeta: typeMeta("NodeStatusList"), Items: rows, ClusterChecks: findings}, nil
+}
+
+// listHosts returns the Nodes that match a selector, and those of them that are Tombolo's and in the pool, unless that is empty.
+func listHosts(ctx context.Context, client kubernetes.Interface, selector, pool string) (nodes, hosts []v1.Node, _ error) {
+	list, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{LabelSelector: selector})
+	if err != nil {
+		return nil, nil, fmt.Errorf("listing the Nodes: %w", err)
+	}
+	return list.Items, slices.DeleteFunc(slices.Clone(list.Items), func(node v1.Node) bool {
+		return !IsTombolo(&node) || pool != "" && node.Labels[poolstore.LabelPool] != pool
+	}), nil
 }
 
 func queryNodes(ctx context.Context, client kubernetes.Interface, nodes []v1.Node) []Row {
@@ -208,7 +216,7 @@ func QueryDetails(ctx context.Context, client kubernetes.Interface, node *v1.Nod
 		return d
 	}
 	var report struct {
-		Findings []diagnostics.Finding `json:"findings"`
+		Findings diagnostics.Findings `json:"findings"`
 	}
 	body, err := getFromNode(ctx, client, node.Name, diagnostics.PathChecks, detailsTimeout)
 	if err == nil {

@@ -39,7 +39,7 @@ type rollout struct {
 }
 
 // rolloutFindings names the rollouts of all DaemonSets that offline Nodes stall.
-func rolloutFindings(ctx context.Context, client kubernetes.Interface) (findings []diagnostics.Finding) {
+func rolloutFindings(ctx context.Context, client kubernetes.Interface) (findings diagnostics.Findings) {
 	daemonSets, err := client.AppsV1().DaemonSets("").List(ctx, metav1.ListOptions{})
 	if err != nil {
 		return checkRollouts.Skip(RequestError("list daemonsets in all namespaces", err).Error())
@@ -209,7 +209,7 @@ func (r *rollout) classify(b rolloutBudget) (n rolloutNodes) {
 
 // findings warns if the offline Nodes alone use up the budget. Its patch adds all of them to the budget, and leaves room for at least
 // one more connected Node. The new value is a number, because even 100% of the connected Nodes can be too little.
-func (r *rollout) findings() []diagnostics.Finding {
+func (r *rollout) findings() diagnostics.Findings {
 	b := budgetOf(r.ds)
 	n := r.classify(b)
 	if n.queued == 0 || len(n.stalling) < max(b.nodes, 1) {

@@ -34,7 +34,7 @@ type systemPods struct {
 }
 
 // systemPodFindings needs only the API server, because an agent on an offline host can cut the way to all nodes.
-func systemPodFindings(ctx context.Context, client kubernetes.Interface) []diagnostics.Finding {
+func systemPodFindings(ctx context.Context, client kubernetes.Interface) diagnostics.Findings {
 	var s systemPods
 	if err := s.observe(ctx, client); err != nil {
 		return checkSystemPods.Skip(err.Error())
@@ -100,7 +100,7 @@ func systemNamespaces(daemonSets []appsv1.DaemonSet, deployments []appsv1.Deploy
 }
 
 // findings has one warning for each workload.
-func (s *systemPods) findings() (findings []diagnostics.Finding) {
+func (s *systemPods) findings() (findings diagnostics.Findings) {
 	misplaced := map[string][]*v1.Pod{}
 	for i := range s.pods {
 		if pod := &s.pods[i]; s.isOnHost(pod) && servesTheCluster(pod) {

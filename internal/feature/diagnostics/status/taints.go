@@ -29,7 +29,7 @@ var explainedTaints = []string{"virtual-kubelet.io/", "tombolo.dev/", "node.kube
 
 // taintFindings names each foreign taint that keeps all pods off some of the Nodes. It inspects one Node for each taint, because a
 // controller can taint a whole fleet.
-func taintFindings(ctx context.Context, client kubernetes.Interface, nodes []v1.Node) (findings []diagnostics.Finding) {
+func taintFindings(ctx context.Context, client kubernetes.Interface, nodes []v1.Node) (findings diagnostics.Findings) {
 	tainted := map[string][]*v1.Node{}
 	for i := range nodes {
 		node := &nodes[i]
@@ -76,7 +76,7 @@ func isConfiguredTaint(ctx context.Context, client kubernetes.Interface, node, k
 }
 
 // taintWarning takes the pods of the first Node. If a workload among them names the taint, the Nodes are reserved for it.
-func taintWarning(key string, nodes []*v1.Node, pods []v1.Pod) []diagnostics.Finding {
+func taintWarning(key string, nodes []*v1.Node, pods []v1.Pod) diagnostics.Findings {
 	for i := range pods {
 		owner := metav1.GetControllerOf(&pods[i])
 		namesTaint := slices.ContainsFunc(pods[i].Spec.Tolerations, func(t v1.Toleration) bool { return t.Key == key })

@@ -21,7 +21,7 @@ import (
 const uninstallHooks = "app.kubernetes.io/name=tombolo-uninstall"
 
 // uninstallFindings names the unfinished pre-delete hooks, because under Argo CD a hook has no deadline and outlives an aborted deletion.
-func uninstallFindings(ctx context.Context, client kubernetes.Interface) (findings []diagnostics.Finding) {
+func uninstallFindings(ctx context.Context, client kubernetes.Interface) (findings diagnostics.Findings) {
 	jobs, err := client.BatchV1().Jobs("").List(ctx, metav1.ListOptions{LabelSelector: uninstallHooks})
 	if err != nil {
 		return checkMachines.Skip(RequestError("list jobs in all namespaces", err).Error())

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
-	"github.com/tombolo-dev/tombolo/internal/util/hostclock"
 )
 
 // namesPerWarning is the number of objects that a shared warning names.
@@ -43,11 +43,7 @@ func Warnings(rows []Row) (warnings []string) {
 // ClockWarning reports a wrong clock of the host, or returns "".
 func (r *Row) ClockWarning() string {
 	offset := time.Duration(r.ClockOffsetSeconds) * time.Second
-	if offset.Abs() <= hostclock.Threshold {
-		return ""
-	}
-	return "the host's clock is " + hostclock.Describe(offset) + " the cluster's, which can break image pulls and the pods' TLS: " +
-		"synchronize it (timedatectl set-ntp true)"
+	return diagnostics.HostClock(offset, 0, "the cluster's").With(diagnostics.Failed).Text()
 }
 
 // upgradeWarning names the pod that postpones the host's upgrade, if there is one.

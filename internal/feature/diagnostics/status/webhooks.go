@@ -29,7 +29,7 @@ type webhook struct {
 
 // webhookFindings warns about the webhooks that would keep the node's pod from being replaced: they must admit that pod, but are
 // reachable only through node pods.
-func webhookFindings(ctx context.Context, client kubernetes.Interface, node *v1.Node) []diagnostics.Finding {
+func webhookFindings(ctx context.Context, client kubernetes.Interface, node *v1.Node) diagnostics.Findings {
 	hooks, err := webhooksOnHosts(ctx, client, node)
 	if err != nil {
 		return checkWebhooks.Skip(err.Error())
@@ -41,7 +41,7 @@ func webhookFindings(ctx context.Context, client kubernetes.Interface, node *v1.
 	if err != nil {
 		return checkWebhooks.Skip(err.Error())
 	}
-	var findings []diagnostics.Finding
+	var findings diagnostics.Findings
 	for _, hook := range hooks {
 		if pod != nil && hook.selects(pod, namespace) {
 			findings = append(findings, checkWebhooks.Warn(

@@ -35,6 +35,7 @@ type Runtime interface {
 	CNIConfig(ctx context.Context) (cri.CNIConfig, error)
 	SelectSandboxes(ctx context.Context, labels map[string]string) ([]*runtimeapi.PodSandbox, error)
 	SandboxStatus(ctx context.Context, id string) (*runtimeapi.PodSandboxStatus, error)
+	SandboxProcess(ctx context.Context, id string) (cri.Process, error)
 }
 
 // Policy is what the host's owner allows.
@@ -238,6 +239,11 @@ func (s *service) DatagramTunnel(stream networkpb.NetworkService_DatagramTunnelS
 
 func (s *service) ResumableTunnel(stream networkpb.NetworkService_ResumableTunnelServer) error {
 	return errgrpc.ToGRPC(s.agent.serveResumable(stream, s.policy))
+}
+
+func (s *service) Trace(ctx context.Context, req *networkpb.TraceRequest) (*networkpb.TraceResponse, error) {
+	resp, err := s.agent.trace(ctx, req)
+	return resp, errgrpc.ToGRPC(err)
 }
 
 func (s *service) SelfTest(stream networkpb.NetworkService_SelfTestServer) error {

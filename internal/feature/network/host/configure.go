@@ -202,6 +202,7 @@ func (a *Agent) maintain(removals <-chan struct{}) {
 			a.saveDueFiles()
 		case <-repair.C():
 			a.repair()
+			a.logFailure(a.withRouter(a.reportDenials))
 		case <-removals:
 			a.repairRoutes()
 		}

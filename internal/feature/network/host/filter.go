@@ -14,6 +14,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
 // applyFilter sets or removes the router's filter, and reports whether one is in effect. The router cannot filter the owner's CNI. The
@@ -39,6 +40,18 @@ func (a *Agent) applyFilter(next *networkpb.Filter) (bool, error) {
 	}
 	a.filter, a.filterKnown = next, err == nil
 	return next != nil, err
+}
+
+// reportDenials passes the connections that the filter has rejected to the node. The caller holds mu.
+func (a *Agent) reportDenials() error {
+	if a.filter == nil {
+		return nil
+	}
+	denials, err := a.router.TakeDenials()
+	for _, c := range denials {
+		a.metrics.ReportDenial(tunnel.Target{Protocol: networkpb.Protocol(c.Protocol), Source: c.Source, Destination: c.Destination})
+	}
+	return err
 }
 
 // filterParser converts a filter and collects its errors.

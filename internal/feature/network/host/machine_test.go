@@ -93,6 +93,10 @@ func (m *machine) SelectSandboxes(context.Context, map[string]string) ([]*runtim
 	return m.sandboxes, nil
 }
 
+func (m *machine) SandboxProcess(context.Context, string) (cri.Process, error) {
+	return cri.Process{}, nil
+}
+
 // SandboxStatus reports a sandbox outside the host network.
 func (m *machine) SandboxStatus(context.Context, string) (*runtimeapi.PodSandboxStatus, error) {
 	return &runtimeapi.PodSandboxStatus{}, nil

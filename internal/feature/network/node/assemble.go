@@ -69,6 +69,7 @@ func (c *Controller) assembleFlows(previous *Controller, identity *peer.Identity
 		inherited = previous.tunnels
 	}
 	c.tunnels = hosttunnel.NewManager(env, c.dialer, inherited)
+	c.dialer.Denied = c.tunnels.Metrics.OfferDenial
 	if env.Registerer != nil {
 		env.Registerer.MustRegister(packets.NewGauge(c.dialer.Packets.Connections))
 	}

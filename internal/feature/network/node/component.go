@@ -5,6 +5,7 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"net"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/trace"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/util/clusterdomain"
@@ -63,7 +65,12 @@ func Component(s netconfig.Settings, snapshots bool) component.Component {
 		env.Network.Report = c.status.report.Load
 		env.Network.Starting = c.startup.err
 		env.Faults = append(env.Faults, c.Faults)
-		return component.Infallible(c.Run), nil
+		tracer := &trace.Tracer{Env: own, Dialer: c.dialer, Report: c.status.report.Load}
+		env.Network.Trace, env.Network.Check = tracer.Trace, tracer.CheckDNS
+		return component.Infallible(func(ctx context.Context) {
+			own.Running.Go(func() { tracer.RecordDenials(ctx, c.tunnels.Metrics.Denials, e.Recorder) })
+			c.Run(ctx)
+		}), nil
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/clusterwatch"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hoststate"
@@ -145,7 +146,7 @@ func (c *Controller) startWatches(
 	denied := func(err error, remedy string) string {
 		reason := fmt.Sprintf("%v; %s", err, remedy)
 		if wanted {
-			found.Add(networkpb.ReasonClusterNetworkFailed, "Pods cannot reach the cluster: %s", reason)
+			found.AddFindings(diagnostics.NoClusterNetwork(reason, false))
 		}
 		return reason
 	}

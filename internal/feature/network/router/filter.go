@@ -121,13 +121,16 @@ func (r *Router) writeFilter(f *Filter) error {
 		if len(f.Ingress) > 0 {
 			r.dropUnknownSitePods(ingress, &Addresses{Pods: f.SitePods})
 		}
-		egress.refuse(nil)
-		ingress.refuse(nil)
+		for _, c := range []chain{egress, ingress} {
+			r.record(c, nil, deniedConnections)
+			c.refuse(nil)
+		}
 
 		dns := addChain(conn, table, "dns", nftables.ChainTypeFilter, nftables.ChainHookInput, priorityFilter-1)
 		dns.add(inputIs(routerUplink), accept)
 		r.addFilterRules(dns, []FilterRule{{Sources: &Addresses{Pods: f.DNSClients}}})
 		for _, server := range f.DNSServers {
+			r.record(dns, slices.Concat(destinationIn(Single(server)), portBetween(DNSPort, DNSPort)), deniedConnections)
 			dns.add(destinationIn(Single(server)), portIs(UDP, DNSPort), reject(unix.NFT_REJECT_ICMPX_PORT_UNREACH))
 			dns.add(destinationIn(Single(server)), portIs(TCP, DNSPort), resetTCP())
 		}

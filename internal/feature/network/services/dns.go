@@ -23,9 +23,6 @@ const (
 	openShiftDNS = "openshift-dns"
 )
 
-// NoDNSRemedy is the remedy for a cluster in which DiscoverDNS finds nothing.
-const NoDNSRemedy = "install CoreDNS with the Service kube-system/kube-dns, or set --cluster-dns (chart: cluster.dns) to the ClusterIP of another DNS Service"
-
 // DNSNamespaces are the namespaces in which DiscoverDNS finds the DNS Service.
 var DNSNamespaces = []string{metav1.NamespaceSystem, openShiftDNS}
 

@@ -18,14 +18,17 @@ import (
 
 var (
 	errSlotGone        = errors.New("the host no longer holds its slot")
+	errReplaced        = errors.New("another machine has replaced the host")
 	errCertificateGone = errors.New("the host's certificate was removed or replaced")
 )
+
+const addAgain = "To add it again, run kubectl tombolo add or a new join line. Otherwise, run tombolo host uninstall."
 
 const certificateRemedy = "restore the file, or run tombolo host leave or tombolo host join, which remove the pods"
 
 // ServeFunc serves the node until ctx is canceled, and then unlocks the root directory. It calls revoked if the pool reports that the
 // host's certificate was revoked.
-type ServeFunc func(ctx context.Context, revoked func()) error
+type ServeFunc func(ctx context.Context, revoked func(replaced bool)) error
 
 // Serve calls serve for as long as the host holds its slot. It then removes the pods, whose Node no longer exists, waits for the host
 // to join again, and starts over. While the certificate is missing, Serve only waits. It returns when ctx is canceled or serve fails.
@@ -33,12 +36,16 @@ func (m Membership) Serve(ctx context.Context, logger *slog.Logger, serve ServeF
 	for {
 		pool, claim := m.Claim()
 		if pool == "" {
-			return serve(ctx, func() {})
+			return serve(ctx, func(bool) {})
 		}
-		await, problem := m.awaitJoin, m.describeRemoval(pool)
+		await, problem, removal := m.awaitJoin, "", m.describeRemoval(pool)
 		switch err := m.serveClaim(ctx, claim, serve); {
 		case errors.Is(err, errSlotGone):
 			logger.Warn("The host no longer holds its slot in the pool; removing its pods", "pool", pool)
+			problem = removal + "it was removed or revoked, or was disconnected for longer than the pool's releaseAfter. " + addAgain
+		case errors.Is(err, errReplaced):
+			logger.Warn("Another machine has replaced this host; removing its pods", "pool", pool)
+			problem = removal + "it was replaced by another machine. Its hostPath and local volumes remain, so copy the data that you need. " + addAgain
 		case errors.Is(err, errCertificateGone):
 			logger.Warn("The host's certificate is gone; waiting for a certificate", "pool", pool, "path", m.Files.Pair(),
 				"remedy", certificateRemedy)
@@ -58,18 +65,16 @@ func (m Membership) Serve(ctx context.Context, logger *slog.Logger, serve ServeF
 	}
 }
 
-// describeRemoval lists the possible causes, because the pool reports each of them as a revocation.
+// describeRemoval returns the text before the cause of a revocation.
 func (m Membership) describeRemoval(pool string) string {
 	role := "a host"
 	if cert, err := m.Files.Leaf(); err == nil {
 		role = "node " + cert.Subject.CommonName
 	}
-	return "This machine is no longer " + role + " of pool " + pool + ": it was removed, revoked, replaced by another machine, or " +
-		"disconnected for longer than the pool's releaseAfter. To add it again, run kubectl tombolo add or a new join line. " +
-		"Otherwise, run tombolo host uninstall."
+	return "This machine is no longer " + role + " of pool " + pool + ": "
 }
 
-// serveClaim returns errSlotGone after the certificate for claim was revoked, and errCertificateGone after it was removed or replaced.
+// serveClaim returns errSlotGone or errReplaced after the certificate for claim was revoked, and errCertificateGone after it was removed or replaced.
 func (m Membership) serveClaim(ctx context.Context, claim string, serve ServeFunc) error {
 	serving, stop := context.WithCancelCause(ctx)
 	var watch sync.WaitGroup
@@ -83,7 +88,13 @@ func (m Membership) serveClaim(ctx context.Context, claim string, serve ServeFun
 			}
 		}
 	})
-	err := serve(serving, func() { stop(errSlotGone) })
+	err := serve(serving, func(replaced bool) {
+		if replaced {
+			stop(errReplaced)
+		} else {
+			stop(errSlotGone)
+		}
+	})
 	if cause := context.Cause(serving); cause != nil && ctx.Err() == nil {
 		return cause
 	}

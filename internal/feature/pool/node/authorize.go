@@ -10,14 +10,19 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/containerd/errdefs"
+	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/rejection"
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
+
+// reasonReturned is the reason of the event about a machine that connects after its replacement.
+const reasonReturned = "ReplacedHostReturned"
 
 // errRevoked rejects the certificate of a claim that has ended.
 var errRevoked = fmt.Errorf("%w, because the pool freed its slot: %w", rejection.ErrRevoked, errdefs.ErrPermissionDenied)
@@ -70,6 +75,12 @@ func (a *authorizer) check(cert *x509.Certificate) (claimID string, _ error) {
 	switch {
 	case err == nil:
 		return claimID, nil
+	case errors.Is(err, errRevoked) && a.view.freedClaims().Slots[index].Reason(claimID, time.Time{}) == store.ReasonReplaced:
+		if index == a.o.Slot {
+			a.events.Event(a.nodeRef(), v1.EventTypeWarning, reasonReturned, "The machine that was replaced is online again. It removes its "+
+				"pods, but keeps their hostPath and local volumes: copy the data that you need before you reuse or erase it")
+		}
+		return "", fmt.Errorf("%w: %w", rejection.ErrReplaced, errdefs.ErrPermissionDenied)
 	case errors.Is(err, errRevoked):
 		return "", fmt.Errorf("certificate %x of the host: %w: join again with tombolo host join", cert.SerialNumber, errRevoked)
 	case errors.Is(err, errNoSlot), errors.Is(err, errMisrouted):

@@ -14,6 +14,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
+	"github.com/tombolo-dev/tombolo/internal/protocol/rejection"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
@@ -107,7 +108,7 @@ func refusal(err error) (result string, response joinproto.Response) {
 		return resultRefusedRequest, response
 	case errors.Is(err, errNoSlot), errors.Is(err, errSecondKey), errors.Is(err, errRetiredCA):
 		return resultRefusedCertificate, response
-	case errors.Is(err, errRevoked):
+	case errors.Is(err, rejection.ErrRevoked):
 		response.Revoked = true
 		return resultRefusedCertificate, response
 	case errors.Is(err, errNotMoving), errors.Is(err, errUndecided),

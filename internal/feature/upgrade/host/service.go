@@ -114,6 +114,9 @@ func (s *Service) GetState(context.Context, *upgradepb.GetStateRequest) (*upgrad
 		ProcessId:            s.processID,
 		Partial:              s.step.Binary.partial(),
 	}
+	if previous, err := s.own.Find("", s.step.Binary.path(previousFile), runtime.GOARCH); err == nil {
+		state.PreviousSha256 = previous.Sum
+	}
 	if err := s.uploadDenial(); err != nil {
 		state.Allowed, state.DeniedReason = false, err.Error()
 	}

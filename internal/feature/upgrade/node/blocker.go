@@ -90,9 +90,10 @@ func (p *peers) resumeAt() time.Time {
 	return p.lastMissing.Add(missingBackoff[min(excess, len(missingBackoff)-1)])
 }
 
-// blocker returns why node may not start or continue an upgrade to target, or the zero status if it may. blocked is as in node's lock.
-func (r *record) blocker(node, target string, blocked bool, now time.Time) status {
-	lock, p := r.Locks[node], r.peers(node, target, blocked, now)
+// blocker returns why a node may not start or continue its host's upgrade, or the zero status if it may.
+func (r *record) blocker(own *rollout, now time.Time) status {
+	target := own.target
+	lock, p := r.Locks[own.node], r.peers(own.node, target, own.blocked, now)
 	// An upgrade in flight waits for neither the canary nor the parallelism limit. Otherwise, once the last healthy host's lock is released,
 	// two nodes would take each other for the canary and cancel their transfers.
 	begun := lock.inFlight(now)
@@ -113,7 +114,7 @@ func (r *record) blocker(node, target string, blocked bool, now time.Time) statu
 		return status{upgrade.Waiting, "Host upgrades are paused, because the chart value hostUpgrades.maxParallel is 0"}
 	case p.unhealthy != "":
 		return status{upgrade.Waiting, fmt.Sprintf("Waiting for the upgraded host of %s, which is not connected or not ready", p.unhealthy)}
-	case p.canary != "" && p.healthy == 0 && !begun:
+	case p.canary != "" && p.healthy == 0 && !begun && !own.returns:
 		return status{upgrade.Waiting, fmt.Sprintf("Waiting until the host of %s has been healthy with %s for %s", p.canary, target, r.soakTime)}
 	case p.inFlight >= r.limit && !begun:
 		return status{upgrade.Waiting, "Waiting for the upgrades of other hosts"}

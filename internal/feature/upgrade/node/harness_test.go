@@ -61,7 +61,8 @@ func writeBinary(t *testing.T, version string, size int) string {
 
 // fakeHost is a host behind a link with an unlimited buffer. It needs a synctest bubble.
 type fakeHost struct {
-	installed, trial                   string
+	installed, trial, previous         string
+	version                            string
 	failure                            *upgradepb.Failure
 	denied, arch                       string
 	shutdownErr                        error
@@ -124,6 +125,7 @@ func (h *fakeHost) GetState(context.Context, *upgradepb.GetStateRequest, ...grpc
 		return nil, h.stateErr
 	}
 	state := &upgradepb.GetStateResponse{Sha256: h.installed, Architecture: h.arch, Allowed: h.denied == "", DeniedReason: h.denied, Failure: h.failure}
+	state.Version, state.PreviousSha256 = h.version, h.previous
 	if !h.release03 {
 		state.ProcessId, state.Partial = strconv.Itoa(h.process), &upgradepb.Partial{Sha256: h.partialSum, Size: int64(len(h.partial))}
 	}
@@ -137,6 +139,7 @@ func (h *fakeHost) Confirm(_ context.Context, req *upgradepb.ConfirmRequest, _ .
 	if req.GetSha256() != h.trial {
 		return nil, grpcstatus.Error(codes.FailedPrecondition, "another binary is running")
 	}
+	h.previous = h.installed
 	h.installed, h.trial, h.failure = h.trial, "", nil
 	h.restart()
 	return nil, errDown // the response is lost

@@ -51,6 +51,8 @@ type rollout struct {
 	// blocked is the value of Blocked for this node's locks.
 	blocked  bool
 	baseline baseline
+	// returns is set if the target is an older binary that the host has run before its last upgrade.
+	returns bool
 }
 
 // connect sets the API client. It is called again after each restart of the component.
@@ -84,7 +86,7 @@ func (r *rollout) set(ctx context.Context, l upgradeLock) error {
 // lock in the phase suspect is only renewed.
 func (r *rollout) advance(ctx context.Context, p phase, now time.Time) (blocker status, err error) {
 	err = r.update(ctx, func(rec *record) upgradeLock {
-		blocker = rec.blocker(r.node, r.target, r.blocked, now)
+		blocker = rec.blocker(r, now)
 		if lock := rec.Locks[r.node]; lock.Phase == suspect && lock.Target == r.target {
 			return lock.renewed(r.target, suspect, now)
 		}

@@ -184,3 +184,23 @@ func TestBrokenHostDoesNotStopAnotherVersion(t *testing.T) {
 		f.want(upgrade.Failed, upgrade.Current, upgrade.Stopped)
 	})
 }
+
+func TestOnlyARollbackNeedsNoCanary(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFleet(t, 3, 1)
+		f.editLease(func(a map[string]string) { delete(a, annotationSoakTime) })
+		deploy := func(version string, duration time.Duration) {
+			for _, m := range f.members {
+				m.version = m.process.Version
+				m.start(version)
+			}
+			f.run(duration)
+		}
+		deploy("1.0.0", 2*defaultSoakTime)
+		deploy("2.0.0", 2*defaultSoakTime)
+		deploy("1.0.0", defaultSoakTime/2)
+		f.want(upgrade.Current, upgrade.Current, upgrade.Current)
+		deploy("2.0.0", defaultSoakTime/2) // the hosts have run this binary too, but it was rolled back
+		f.want(upgrade.Current, upgrade.Waiting, upgrade.Waiting)
+	})
+}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/tombolo-dev/tombolo/internal/component"
@@ -386,6 +387,7 @@ func (u *upgrader) start(ctx context.Context, node *v1.Node) status {
 			return waiting
 		}
 	}
+	u.rollout.returns = u.isRollback()
 	u.useLease(func() (err error) {
 		u.blocker, err = u.rollout.advance(ctx, sending, now)
 		return err
@@ -414,6 +416,14 @@ func (u *upgrader) start(ctx context.Context, node *v1.Node) status {
 	u.last = &transferStart{process: u.report.GetProcessId(), offset: max(t.offset, storedBytes(u.report, u.binary))}
 	u.finish(&t, err)
 	return sendingStatus
+}
+
+// isRollback reports whether the host returns to the binary that its last upgrade has replaced. After a rollback, that is the newer
+// binary, which needs its canary again.
+func (u *upgrader) isRollback() bool {
+	target, targetErr := version.ParseGeneric(u.Version)
+	current, currentErr := version.ParseGeneric(u.report.GetVersion())
+	return u.report.GetPreviousSha256() == u.binary.Sum && targetErr == nil && currentErr == nil && target.LessThan(current)
 }
 
 // pauseOffline makes an outdated host accept the transfer. The node has taken the pods of any other host back already.

@@ -81,9 +81,11 @@ type GetStateResponse struct {
 	// An opaque value that changes whenever the host process restarts. Release 0.3 leaves it empty.
 	ProcessId string `protobuf:"bytes,8,opt,name=process_id,json=processId,proto3" json:"process_id,omitempty"`
 	// What an interrupted Upload has stored. It is unset if there is nothing to continue, and always in release 0.3.
-	Partial       *Partial `protobuf:"bytes,9,opt,name=partial,proto3" json:"partial,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Partial *Partial `protobuf:"bytes,9,opt,name=partial,proto3" json:"partial,omitempty"`
+	// The SHA-256 of the binary that the last upgrade has replaced, if the host still has it. Release 0.11 leaves it empty.
+	PreviousSha256 string `protobuf:"bytes,10,opt,name=previous_sha256,json=previousSha256,proto3" json:"previous_sha256,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *GetStateResponse) Reset() {
@@ -177,6 +179,13 @@ func (x *GetStateResponse) GetPartial() *Partial {
 		return x.Partial
 	}
 	return nil
+}
+
+func (x *GetStateResponse) GetPreviousSha256() string {
+	if x != nil {
+		return x.PreviousSha256
+	}
+	return ""
 }
 
 // Partial describes the beginning of a binary.
@@ -584,7 +593,7 @@ var File_upgrade_proto protoreflect.FileDescriptor
 const file_upgrade_proto_rawDesc = "" +
 	"\n" +
 	"\rupgrade.proto\x12\x12tombolo.upgrade.v1\"\x11\n" +
-	"\x0fGetStateRequest\"\xe9\x02\n" +
+	"\x0fGetStateRequest\"\x92\x03\n" +
 	"\x10GetStateResponse\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x16\n" +
 	"\x06sha256\x18\x02 \x01(\tR\x06sha256\x12\"\n" +
@@ -595,7 +604,9 @@ const file_upgrade_proto_rawDesc = "" +
 	"\afailure\x18\a \x01(\v2\x1b.tombolo.upgrade.v1.FailureR\afailure\x12\x1d\n" +
 	"\n" +
 	"process_id\x18\b \x01(\tR\tprocessId\x125\n" +
-	"\apartial\x18\t \x01(\v2\x1b.tombolo.upgrade.v1.PartialR\apartial\"5\n" +
+	"\apartial\x18\t \x01(\v2\x1b.tombolo.upgrade.v1.PartialR\apartial\x12'\n" +
+	"\x0fprevious_sha256\x18\n" +
+	" \x01(\tR\x0epreviousSha256\"5\n" +
 	"\aPartial\x12\x16\n" +
 	"\x06sha256\x18\x01 \x01(\tR\x06sha256\x12\x12\n" +
 	"\x04size\x18\x02 \x01(\x03R\x04size\"S\n" +

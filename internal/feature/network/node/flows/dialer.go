@@ -54,6 +54,9 @@ type Dialer struct {
 	// Table gives new flows their endpoints. Policies applies to them, and is nil if NetworkPolicy is not enforced.
 	Table    atomic.Pointer[services.Table]
 	Policies atomic.Pointer[netpolicy.Evaluator]
+	// Watch is set during a trace. Denied gets each flow that the policies deny, and must not block.
+	Watch  atomic.Pointer[Watch]
+	Denied func(tunnel.Target)
 
 	podIPs func() []netip.Addr
 	clock  clock.WithDelayedExecution
@@ -92,7 +95,7 @@ type stickiness struct {
 // NewDialer returns a Dialer, which rejects flows with a retryable error until it has a Table. podIPs returns the
 // IPs of the node's running pods.
 func NewDialer(podIPs func() []netip.Addr, clk clock.WithDelayedExecution) *Dialer {
-	d := &Dialer{podIPs: podIPs, clock: clk}
+	d := &Dialer{podIPs: podIPs, clock: clk, Denied: func(tunnel.Target) {}}
 	d.selections = &selections{sticky: map[client]stickiness{}, endpoints: map[*tunnel.Flow]netip.AddrPort{}, receivers: map[*tunnel.Flow]netip.Addr{}}
 	d.Packets = packets.NewSwitch()
 	d.Table.Store(&services.Table{})

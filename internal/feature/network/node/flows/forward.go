@@ -20,6 +20,7 @@ import (
 
 // Serve handles a flow from the host until it ends.
 func (d *Dialer) Serve(flow *tunnel.Flow) {
+	d.noteFlow(flow)
 	source := flow.Source.Addr()
 	switch {
 	case !d.await(flow.Context(), func() bool { return isHost(d.Table.Load(), source) || d.isCoveredPod(source) }):
@@ -95,6 +96,7 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 	endpoint, known := d.translateHostPort(table, services.Destination{Protocol: flow.Protocol, Address: endpoint})
 	next := tunnel.Target{Protocol: flow.Protocol, Source: flow.Source, Destination: endpoint}
 	next.Packets = d.offer(flow, endpoint)
+	d.noteEndpoint(flow, endpoint)
 	local, toHost := networkpb.Contains(table.PodCIDRs, endpoint.Addr()), table.IsHost(endpoint.Addr())
 	kubeletAPI, isKubelet := table.KubeletAPI(services.Destination{Protocol: flow.Protocol, Address: endpoint})
 	switch {
@@ -109,6 +111,7 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 	case flow.PacketOffer().Resumes() && next.Packets == nil: // the next hop would dial
 		flow.Abort(networkpb.Reason_REASON_UNKNOWN_DESTINATION)
 	case !d.allowsDNSAlias(table, flow.Target) && !d.allowed(flow.Context(), table, next):
+		d.Denied(next)
 		flow.Abort(networkpb.Reason_REASON_NETWORK_POLICY)
 	case isKubelet:
 		flow.Connect(net.Dialer{}, kubeletAPI)

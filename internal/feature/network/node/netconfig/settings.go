@@ -6,11 +6,13 @@ package netconfig
 import (
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apiserver/pkg/authentication/serviceaccount"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
@@ -109,6 +111,12 @@ func (s *Settings) Allows(addr netip.Addr) bool {
 // Reserves reports whether addr is reserved for the pod CIDRs that nodes claim: it is in --pod-network-pool, but not in --pod-cidr.
 func (s *Settings) Reserves(addr netip.Addr) bool {
 	return networkpb.Contains(WholePool(s.Pool), addr) && !networkpb.Contains(s.PodCIDRs, addr)
+}
+
+// Inbound describes the gateways' way to a host with these pod CIDRs.
+func (s *Settings) Inbound(hostAccepts bool, podCIDRs []netip.Prefix) diagnostics.Inbound {
+	outsidePool := func(cidr netip.Prefix) bool { return !networkpb.Covers(WholePool(s.Pool), cidr) }
+	return diagnostics.Inbound{HostAccepts: hostAccepts, HasGateway: s.Gateway.Name != "", OutsidePool: slices.ContainsFunc(podCIDRs, outsidePool)}
 }
 
 // Decision states whether a host gets the built-in pod network and the cluster network. A reason is empty for a network that is on.

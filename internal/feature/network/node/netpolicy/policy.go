@@ -21,9 +21,9 @@ import (
 
 // policy is one direction of a NetworkPolicy.
 type policy struct {
-	namespace string
-	pods      labels.Selector
-	rules     []rule
+	namespace, name string
+	pods            labels.Selector
+	rules           []rule
 }
 
 // rule allows traffic with any of its peers on any of its ports. Without peers, it matches every address.
@@ -104,7 +104,7 @@ type ruleSpec struct {
 // compilePolicy parses one direction of a policy. Beyond maxNamespaceTerms, the policy allows nothing. If even its pod selector does not
 // fit, it isolates all pods of its namespace.
 func (e *Policies) compilePolicy(object *networkingv1.NetworkPolicy, rules []ruleSpec, used termCounts) policy {
-	p := policy{namespace: object.Namespace, pods: labels.Everything()}
+	p := policy{namespace: object.Namespace, name: object.Name, pods: labels.Everything()}
 	if !used.take(p.namespace, selectorTerms(&object.Spec.PodSelector)) {
 		e.tooLarge[p.namespace] = true
 		return p

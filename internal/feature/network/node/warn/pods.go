@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net/netip"
 	"slices"
 
 	v1 "k8s.io/api/core/v1"
@@ -16,6 +15,7 @@ import (
 	utilnet "k8s.io/utils/net"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
@@ -57,19 +57,7 @@ type Pods struct {
 
 // UnreachableRemedy returns why the cluster cannot reach this node's pods and how to fix that, or "" if it can.
 func (p *Pods) UnreachableRemedy(network netconfig.Host) string {
-	outsidePool := func(cidr netip.Prefix) bool {
-		return !networkpb.Contains(netconfig.WholePool(p.Settings.Pool), cidr.Addr())
-	}
-	switch {
-	case !network.HostAccepts:
-		return "the host accepts no inbound connections: set allow.network.inbound in its policy"
-	case p.Settings.Gateway.Name == "":
-		return "the node has no gateway: set gateway.enabled in the Helm chart, or expose the Service through the node"
-	case slices.ContainsFunc(network.OwnCIDRs, outsidePool):
-		return "the gateway routes only --pod-network-pool: choose a --pod-cidr inside it"
-	default:
-		return ""
-	}
+	return p.Settings.Inbound(network.HostAccepts, network.OwnCIDRs).Obstacle().Text()
 }
 
 // podWarning identifies an event on a pod.
@@ -87,12 +75,12 @@ func (p *Pods) podWarnings(network netconfig.Host, table *services.Table) map[po
 			found[podWarning{pod, ReasonUnreachable}] = fmt.Sprintf(selected+", because %s", service, remedy)
 		}
 	}
-	remedy := "set --host-network-inbound (chart: cluster.hostNetworkInbound)"
-	if p.Settings.HostInbound {
-		remedy = hostInboundRemedy
-	}
 	for pod, service := range table.HostBacking {
-		found[podWarning{pod, ReasonUnreachable}] = fmt.Sprintf(selected+" unless they have a route to the host, because it has hostNetwork: %s", service, remedy)
+		f := diagnostics.NoHostInbound("Service " + service + " selects this pod")[0]
+		if p.Settings.HostInbound {
+			f.Remedy = hostInboundRemedy
+		}
+		found[podWarning{pod, ReasonUnreachable}] = f.Sentence()
 	}
 	pods := p.Pods()
 	keepOwn(found, pods)
@@ -111,8 +99,7 @@ func (p *Pods) podWarnings(network netconfig.Host, table *services.Table) map[po
 		}
 		needsHostRoutes := pod.Spec.HostNetwork && pod.Spec.DNSPolicy == v1.DNSClusterFirstWithHostNet && pod.Status.Reason != agents.Reason
 		if needsHostRoutes && !p.Settings.HostRoutes {
-			found[podWarning{ref, ReasonNoHostRoutes}] = "This pod has hostNetwork, so it reaches neither the cluster DNS nor Services: " +
-				"set --host-network-routes (chart: cluster.hostNetworkRoutes), and recreate the pod"
+			found[podWarning{ref, ReasonNoHostRoutes}] = diagnostics.NoHostRoutes(pod.Name)[0].Sentence()
 		} else if needsHostRoutes && !network.IPv6 && hasOnlyIPv6DNS(table.Cluster) {
 			found[podWarning{ref, ReasonNoHostRoutes}] = "This pod cannot reach the cluster DNS, because " + noIPv6 +
 				". Then recreate the pod"

@@ -9,8 +9,8 @@ import (
 
 	utilnet "k8s.io/utils/net"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/util/dnsname"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
@@ -33,18 +33,22 @@ func (w Set) Add(reason, format string, args ...any) {
 	w[warning{reason, safetext.Excerpt(fmt.Sprintf(format, args...))}] = true
 }
 
+// AddFindings inserts findings that have a reason.
+func (w Set) AddFindings(findings diagnostics.Findings) {
+	for _, f := range findings {
+		w.Add(f.Reason, "%s", f.Sentence())
+	}
+}
+
 // AddDecision adds the warnings about a network that a host does not get, or whose traffic its firewall blocks.
 func (w Set) AddDecision(host *networkpb.InspectResponse, d netconfig.Decision) {
-	if d.NoPodNetwork != "" {
-		w.Add(networkpb.ReasonPodNetworkFailed,
-			"The host has no CNI configuration, and the built-in pod network is not installed: %s", d.NoPodNetwork)
-	}
+	w.AddFindings(diagnostics.NoPodNetwork(d.NoPodNetwork))
 	if d.Unexpected {
-		w.Add(networkpb.ReasonClusterNetworkFailed, "Pods cannot reach the cluster: %s", d.NoClusterNetwork)
+		w.AddFindings(diagnostics.NoClusterNetwork(d.NoClusterNetwork, false))
 	}
 	for _, chain := range host.GetDroppingChains() {
 		if d.BuiltIn && !chain.GetManaged() {
-			w.Add(networkpb.ReasonForwardingBlocked, "Forwarding is restricted: %s", networkpb.ForwardingRemedy(chain.GetName()))
+			w.AddFindings(diagnostics.ForwardingBlocked(chain.GetName()))
 		}
 	}
 }
@@ -52,8 +56,7 @@ func (w Set) AddDecision(host *networkpb.InspectResponse, d netconfig.Decision) 
 // AddUnmetSettings adds a warning for a missing cluster DNS Service, and for each setting or IP family that the host does not support.
 func (w Set) AddUnmetSettings(s *netconfig.Settings, host *networkpb.InspectResponse, cluster *networkpb.Cluster, externalCNI bool) {
 	if len(cluster.GetDnsServers()) == 0 {
-		w.Add(networkpb.ReasonNoClusterDNS,
-			"The cluster has no DNS Service, so pods use the host's nameservers and cannot resolve Services: %s", services.NoDNSRemedy)
+		w.AddFindings(diagnostics.NoClusterDNS())
 	}
 	if !host.GetIpv6() && slices.ContainsFunc(cluster.GetServiceCidrs(), utilnet.IsIPv6CIDRString) {
 		w.Add(networkpb.ReasonClusterNetworkFailed, "Pods cannot reach IPv6 Services, because %s", noIPv6)
