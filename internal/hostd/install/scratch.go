@@ -5,6 +5,8 @@ package install
 
 import (
 	"cmp"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"strings"
 
@@ -58,4 +60,17 @@ func (i *Installer) removeScratchPods() {
 	if i.System.Exists(dir) {
 		i.progress("Left %s, which has the volumes of former pods.", dir)
 	}
+}
+
+// removeErasedSandboxes removes the CNI results of the sandboxes that containerd lost when the scratch disk was erased. The instance must
+// be gone, so that no sandbox needs its result.
+func (i *Installer) removeErasedSandboxes() error {
+	if i.scratchDir == "" {
+		return nil
+	}
+	results, err := fs.Glob(os.DirFS(i.path("/")), "var/lib/cni/results/tombolo-*")
+	if err != nil {
+		return err
+	}
+	return i.System.Remove(results...)
 }

@@ -108,6 +108,9 @@ func (i *Installer) uninstall(ctx context.Context, leave poolhost.LeaveOptions) 
 		}
 	}
 	i.removeScratchPods()
+	if err := i.removeErasedSandboxes(); err != nil {
+		return err
+	}
 	return i.removeFiles(ctx)
 }
 
