@@ -196,6 +196,8 @@ func try(t *testing.T, conformer *chart.Conformer, text string) (kind string, er
 		return object, conformer.Check(t.Context(), text)
 	case content["datasource_list"] != nil: // package driver tests it
 		return "a configuration of cloud-init", nil
+	case content["scrape_configs"] != nil: // Debian builds promtool without the discovery of pods, so it cannot check this
+		return "a configuration of Prometheus", nil
 	case content["ipMasqAgent"] != nil: // TestBesideCilium has them
 		return "values of Cilium's chart", nil
 	case content["site"] != nil:

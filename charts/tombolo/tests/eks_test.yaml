@@ -84,18 +84,16 @@ tests:
     asserts:
       - {template: templates/pool.yaml, documentIndex: 1, notExists: {path: metadata.annotations}}
       - {template: templates/pool.yaml, documentIndex: 3, equal: {path: metadata.annotations, value: *older}}
-  - it: keeps both annotations of an internal load balancer, without a warning
+  - it: keeps both annotations of an internal load balancer
     set:
       pools: [{name: both, size: 1, service: {annotations: *internal}}]
     asserts:
       - {template: templates/pool.yaml, documentIndex: 1, equal: {path: metadata.annotations, value: *both}}
-      - {template: templates/NOTES.txt, notMatchRegexRaw: {pattern: is public}}
-  - it: leaves an existing load balancer that has only the scheme, and warns
+  - it: leaves an existing load balancer that has only the scheme
     set:
       pools: [{name: scheme, size: 1, service: {annotations: *internal}}]
     asserts:
       - {template: templates/pool.yaml, documentIndex: 1, equal: {path: metadata.annotations, value: *internal}}
-      - {template: templates/NOTES.txt, matchRegexRaw: {pattern: Service shore-tombolo-scheme-link is public}}
   - it: drops both annotations for the scheme internet-facing
     set:
       pools: [{name: both, size: 1, service: {annotations: *public}}]

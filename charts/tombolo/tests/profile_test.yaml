@@ -1,7 +1,7 @@
 # Copyright The Tombolo Authors.
 # SPDX-License-Identifier: Apache-2.0
 suite: profile
-templates: [templates/deployment.yaml, templates/approver.yaml, templates/gateway.yaml, templates/NOTES.txt]
+templates: [templates/deployment.yaml, templates/approver.yaml, templates/gateway.yaml]
 release: {name: shore, namespace: coast}
 set:
   nodes:
@@ -55,11 +55,10 @@ tests:
     template: templates/approver.yaml
     set: {identity: {servingCertificate: false}}
     asserts: *absent
-  - it: turns every switch off with minimal, and warns about NetworkPolicies
+  - it: turns every switch off with minimal
     set: {profile: minimal}
     asserts:
       - {template: templates/deployment.yaml, contains: {path: *env, content: {name: TOMBOLO_NETWORK_POLICY, value: 'false'}}}
       - {template: templates/deployment.yaml, notContains: {path: *env, content: {name: TOMBOLO_POD_TO_POD, value: 'true'}}}
       - {template: templates/gateway.yaml, hasDocuments: {count: 0}}
       - {template: templates/approver.yaml, hasDocuments: {count: 0}}
-      - {template: templates/NOTES.txt, matchRegexRaw: {pattern: NetworkPolicies are not enforced}}

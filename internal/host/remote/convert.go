@@ -49,7 +49,6 @@ func factsToWire(f *host.Facts) *hostpb.FactsResponse {
 		RootDir:              f.RootDir,
 		PodLogsDir:           f.PodLogsDir,
 		Version:              f.Version,
-		Line:                 lineToWire(f.Line),
 		AppArmor:             f.AppArmor,
 		Gpu:                  string(f.GPU),
 		SwapControl:          f.SwapControl,

@@ -26,6 +26,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/gpu"
 	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/test/poll"
 )
@@ -80,9 +81,17 @@ func filled[T any](t *testing.T) T {
 	return out
 }
 
+func TestAllLineFieldsRoundTrip(t *testing.T) {
+	want := filled[liveness.Line](t)
+	if diff := cmp.Diff(&want, lineFromWire(lineToWire(&want))); diff != "" {
+		t.Error(diff)
+	}
+}
+
 func TestAllFactsFieldsRoundTrip(t *testing.T) {
 	want := filled[host.Facts](t)
 	want.GPU = gpu.NoCDI // the node drops an unknown state
+	want.Line = nil      // the service measures its own connection, which is in memory here
 	l := connect(t, &fakeHost{facts: &want}, nil)
 	got, err := l.client.Facts(t.Context())
 	if diff := cmp.Diff(&want, got); diff != "" || err != nil {
