@@ -23,7 +23,7 @@ func openMachine(ctx context.Context, s *Stack) (_ component, err error) {
 	o := s.options
 	options := local.Options{
 		RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Disk: o.Settings.Disk(), Version: o.Version, Clock: o.Clock, Logger: o.Logger,
-		Runtime: durability.NewPinningClient(s.conn, s.runtime), Commands: s.holder, SharedRoot: s.rootMount,
+		Runtime: durability.NewPinningClient(s.conn, s.runtime), Commands: s.holder, SharedRoot: s.rootMount, MountPods: s.scratch.Bind,
 		DiscardDownloads: durability.NewDownloads(s.conn, filepath.Clean(o.RootDir)).DiscardAll,
 	}
 	if o.Inspect {

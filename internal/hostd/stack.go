@@ -110,6 +110,7 @@ type Stack struct {
 	conn      *grpc.ClientConn
 	runtime   *cri.Client
 	holder    *connholder.Holder
+	scratch   *scratch.Disk
 	starts    *watchdog.StartGate
 	rootMount *rootmount.Mount // nil without Settings.Plugins
 	machine   *local.Host      // nil with Options.Inspect
@@ -148,7 +149,7 @@ func Open(ctx context.Context, o Options) (*Stack, error) {
 		Clock:    o.Clock,
 		Logger:   o.Logger,
 	})
-	s := &Stack{CRI: conn, Link: containerd, options: o, conn: conn, holder: holder, starts: watchdog.NewStartGate()}
+	s := &Stack{CRI: conn, Link: containerd, options: o, conn: conn, holder: holder, scratch: disk, starts: watchdog.NewStartGate()}
 	s.runtime = cri.NewClient(conn, cri.ClientOptions{Observer: o.CRIObserver, Clock: o.Clock})
 	if o.Settings.Plugins {
 		s.rootMount = &rootmount.Mount{Dir: filepath.Clean(o.RootDir)}

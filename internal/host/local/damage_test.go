@@ -4,6 +4,7 @@
 package local
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -97,6 +98,16 @@ func TestPodDoesNotStartIfAMountShadowsItsVolumes(t *testing.T) {
 	mountSmall(t, h.dirs.RootDir)
 	if err := h.EnsurePod(t.Context(), testPod, nil); !errdefs.IsFailedPrecondition(err) || !strings.Contains(err.Error(), "restart the process") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestPodGetsNoDirectoryBeforeItsDiskIsMounted(t *testing.T) {
+	h, _ := newTestHost(t, func(o *Options) { o.MountPods = func() error { return errors.New("not a mount point") } })
+	if err := h.EnsurePod(t.Context(), testPod, nil); !errdefs.IsFailedPrecondition(err) || !strings.Contains(err.Error(), "not a mount point") {
+		t.Errorf("got %v", err)
+	}
+	if pods, _ := os.ReadDir(filepath.Join(h.dirs.RootDir, PodsDir)); len(pods) > 0 {
+		t.Errorf("the boot disk has the directories %v", pods)
 	}
 }
 

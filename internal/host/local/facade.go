@@ -34,6 +34,11 @@ func (h *Host) Facts(ctx context.Context) (*host.Facts, error) {
 
 // EnsurePod creates the pod directory and the log directories of the pod and its containers.
 func (h *Host) EnsurePod(_ context.Context, pod host.Pod, containers []string) error {
+	if h.opts.MountPods != nil {
+		if err := h.opts.MountPods(); err != nil {
+			return errdefs.ErrFailedPrecondition.WithMessage(err.Error())
+		}
+	}
 	return h.dirs.EnsurePod(pod, containers)
 }
 

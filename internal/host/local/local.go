@@ -48,6 +48,8 @@ type Options struct {
 	// SharedRoot, if set, is the mount of RootDir. New makes it shared, which plugins need. A volume's host path at or below
 	// /var/lib/kubelet then refers to the same place below RootDir.
 	SharedRoot *rootmount.Mount
+	// MountPods, if set, mounts the disk for the pod directories unless it is mounted. EnsurePod fails while it does.
+	MountPods func() error
 	// Disk configures StartDiskMaintenance.
 	Disk    publiclocal.Disk
 	Runtime host.Runtime
