@@ -57,10 +57,12 @@ func TestInstallKeepsItsScratchDirectory(t *testing.T) {
 }
 
 func TestOnlyACloneGetsNewSSHHostKeys(t *testing.T) {
-	for machineID, want := range map[string]string{"original": "shared", "clone": "new"} {
+	const keygen = `grep -q failing ../../etc/machine-id && exit 1
+for key in rsa_key rsa_key.pub ecdsa_key ecdsa_key.pub; do echo new > "$3/etc/ssh/ssh_host_$key"; done`
+	for machineID, want := range map[string]string{"original": "shared", "clone": "new", "clone with a failing keygen": "shared"} {
 		t.Run(machineID, func(t *testing.T) {
 			m := newBareMachine(t)
-			m.script("ssh-keygen", "cd ../../etc/ssh; [ -e ssh_host_rsa_key ] || echo new > ssh_host_rsa_key")
+			m.script("ssh-keygen", keygen)
 			for _, path := range []string{"etc/machine-id", "var/lib/dbus/machine-id"} {
 				m.write(path, "original")
 			}

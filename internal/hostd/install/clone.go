@@ -5,16 +5,21 @@ package install
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
 
 const (
 	machineIDPath     = "/etc/machine-id"
 	dbusMachineIDPath = "/var/lib/dbus/machine-id"
 	sshDir            = "/etc/ssh"
+	keyStagingDir     = "/run/tombolo-ssh-keys"
 	// keygenTimeout allows for an RSA key on a slow machine that is still booting.
 	keygenTimeout = 5 * time.Minute
 )
@@ -71,20 +76,59 @@ func (i *Installer) renewIdentity(ctx context.Context) error {
 	return i.saveRecord()
 }
 
+// replaceSSHKeys creates new keys before it replaces any, so that neither a failure nor a power cut leaves the machine without keys.
 func (i *Installer) replaceSSHKeys(ctx context.Context, shared map[string]string) error {
-	for name, sum := range i.sshKeys() {
-		if shared[name] != sum {
+	i.progress("Creating this machine's own SSH host keys.")
+	staging := i.path(keyStagingDir)
+	if err := os.RemoveAll(staging); err != nil {
+		return err
+	}
+	defer os.RemoveAll(staging)
+	if err := os.MkdirAll(filepath.Join(staging, sshDir), 0o700); err != nil {
+		return err
+	}
+	if _, err := i.run(ctx, keygenTimeout, "ssh-keygen", "-A", "-f", staging); err != nil {
+		return err
+	}
+	current := i.sshKeys()
+	for public, sum := range shared {
+		if now, exists := current[public]; exists && now != sum {
 			continue
 		}
-		public := filepath.Join(sshDir, name)
-		if err := i.System.Remove(strings.TrimSuffix(public, ".pub"), public); err != nil {
+		if err := i.replaceSSHKey(public); err != nil {
 			return err
 		}
 	}
-	i.progress("Creating this machine's own SSH host keys.")
-	if _, err := i.run(ctx, keygenTimeout, "ssh-keygen", "-A"); err != nil {
+	i.restartSSH(ctx)
+	return nil
+}
+
+// replaceSSHKey installs a staged pair. Its public key comes last, because that shows the pair as replaced. A key of a type that ssh-keygen
+// no longer creates is removed.
+func (i *Installer) replaceSSHKey(public string) error {
+	dir, err := os.OpenRoot(i.path(sshDir))
+	if err != nil {
 		return err
 	}
+	defer dir.Close()
+	for _, name := range []string{strings.TrimSuffix(public, ".pub"), public} {
+		key, err := os.ReadFile(i.path(filepath.Join(keyStagingDir, sshDir, name)))
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+			err = i.System.Remove(filepath.Join(sshDir, name))
+		case err == nil && name == public:
+			err = atomicfile.Write(dir, name, "."+name+".new", key, 0o644)
+		case err == nil:
+			err = atomicfile.Write(dir, name, "."+name+".new", key, 0o600)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (i *Installer) restartSSH(ctx context.Context) {
 	for _, unit := range []string{"ssh.service", "sshd.service"} {
 		verb := "try-restart" // for a server that its socket starts
 		if i.System.Run(ctx, "is-enabled", unit) == nil {
@@ -94,5 +138,4 @@ func (i *Installer) replaceSSHKeys(ctx context.Context, shared map[string]string
 			break
 		}
 	}
-	return nil
 }
