@@ -47,7 +47,11 @@ The command needs the same permissions as kubectl exec.`,
 			if err != nil {
 				return err
 			}
-			return p.trace(cmd.Context(), strings.TrimPrefix(args[0], "pod/"), from, req)
+			pod := strings.TrimPrefix(args[0], "pod/")
+			if strings.Contains(pod, "/") {
+				return usagef("%q: must be the name of a pod; select its namespace with --namespace", pod)
+			}
+			return p.trace(cmd.Context(), pod, from, req)
 		},
 	}
 	cmd.Flags().StringVar(&from, "from", "", "trace a connection to the pod from this client: an IP address, or a pod as [NAMESPACE/]NAME")

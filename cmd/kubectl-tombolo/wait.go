@@ -38,6 +38,9 @@ for 5 minutes. The exit status is 1 if an upgrade fails, or if nothing changes f
 The command needs permission to list nodes, StatefulSets, Deployments and DaemonSets.`,
 		Args: exactArgs(0, "no arguments"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if timeout <= 0 {
+				return usagef("--timeout %s: must be positive", timeout)
+			}
 			client, _, err := p.connect(func(*rest.Config) {})
 			if err != nil {
 				return err

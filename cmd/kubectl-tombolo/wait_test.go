@@ -69,3 +69,12 @@ func TestWaitFailsWithTheReason(t *testing.T) {
 		c.run("wait").expect(exitFailure, want)
 	}
 }
+
+func TestWaitRejectsASelectionOfNothing(t *testing.T) {
+	c := newCluster(t)
+	c.run("wait").expect(exitFailure, "neither pods nor Nodes")
+	c.add(upgradingNode("edge-0", "1.0.0", upgrade.Waiting, "the cause"))
+	for _, flag := range []string{"--pool", "--selector", "--namespace"} {
+		c.run("wait", flag, "typo").expect(exitFailure, "correct "+flag)
+	}
+}

@@ -37,10 +37,8 @@ const (
 	limitPods   = "limit those pods with the annotations kubernetes.io/egress-bandwidth and kubernetes.io/ingress-bandwidth"
 )
 
-func isQueued(l *liveness.Line) bool { return l.RoundTrip-l.Minimum >= slowQueue }
-
 func isSlow(l *liveness.Line) bool {
-	return l != nil && (l.RoundTrip >= slowRoundTrip || isQueued(l) || l.LossPercent >= slowLoss)
+	return l != nil && (l.RoundTrip >= slowRoundTrip || l.RoundTrip-l.Minimum >= slowQueue || l.LossPercent >= slowLoss)
 }
 
 // observeTraffic returns the bit/s that each pod sends and receives, by namespace/name. It omits the pods that it cannot measure.
@@ -81,7 +79,7 @@ func evaluateLine(l *liveness.Line, rates map[string]float64) diagnostics.Findin
 	if !isSlow(l) {
 		return nil
 	}
-	facts := fmt.Sprintf("the round trip is %s, and was at least %s in the last 5 minutes; the host retransmits %d%% of its packets",
+	facts := fmt.Sprintf("the round trip is %s, and its minimum in the last 5 minutes was %s; the host retransmits %d%% of its packets",
 		l.RoundTrip.Round(time.Millisecond), l.RecentMinimum.Round(time.Millisecond/10), l.LossPercent)
 	var total float64
 	var pods []string
@@ -93,7 +91,7 @@ func evaluateLine(l *liveness.Line, rates map[string]float64) diagnostics.Findin
 		return checkLink.Warn("the line is slow or lossy, and the pods do not saturate it: "+facts, checkUplink)
 	}
 	facts += "; the pods with the most traffic are " + strings.Join(pods[:min(len(pods), namedPods)], ", ")
-	if isQueued(l) {
+	if l.RoundTrip-l.RecentMinimum >= slowQueue {
 		return checkLink.Warn("the pods saturate the line: "+facts, limitPods)
 	}
 	return checkLink.Warn("the line is slow or lossy: "+facts, "if the uplink has no more capacity, "+limitPods+"; otherwise, "+checkUplink)

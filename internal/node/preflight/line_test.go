@@ -22,8 +22,9 @@ func TestSaturatedLineDiffersFromASlowOne(t *testing.T) {
 	}{
 		"unknown":            {},
 		"fast and busy":      {line: &liveness.Line{RoundTrip: 90 * ms, Minimum: 30 * ms, LossPercent: 1}, rates: busy},
-		"queued and busy":    {&liveness.Line{RoundTrip: 620 * ms, Minimum: 30 * ms}, busy, []string{"the pods saturate the line", busiest}},
-		"distant and busy":   {&liveness.Line{RoundTrip: 650 * ms, Minimum: 600 * ms}, busy, []string{"the line is slow or lossy: ", busiest}},
+		"queued and busy":    {&liveness.Line{RoundTrip: 620 * ms, RecentMinimum: 30 * ms, Minimum: 30 * ms}, busy, []string{"the pods saturate the line", busiest}},
+		"distant and busy":   {&liveness.Line{RoundTrip: 650 * ms, RecentMinimum: 600 * ms, Minimum: 600 * ms}, busy, []string{"the line is slow or lossy: ", busiest}},
+		"degraded and busy":  {&liveness.Line{RoundTrip: 880 * ms, RecentMinimum: 800 * ms, Minimum: 30 * ms}, busy, []string{"the line is slow or lossy: "}},
 		"degraded and quiet": {&liveness.Line{RoundTrip: 880 * ms, Minimum: 30 * ms}, map[string]float64{"a/idle": 1e3}, []string{"do not saturate"}},
 		"lossy":              {&liveness.Line{RoundTrip: 30 * ms, Minimum: 30 * ms, LossPercent: 8}, nil, []string{"retransmits 8%"}},
 	} {

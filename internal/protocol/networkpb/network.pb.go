@@ -367,7 +367,7 @@ type TraceResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The name of the pod's search list that was looked up last. It is empty for an IP address.
 	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	// The pod's first nameserver.
+	// The nameserver that was asked last.
 	Nameserver string `protobuf:"bytes,2,opt,name=nameserver,proto3" json:"nameserver,omitempty"`
 	// The destination's address. If it is empty, the lookup has failed, and no connection was attempted.
 	Address string `protobuf:"bytes,3,opt,name=address,proto3" json:"address,omitempty"`

@@ -92,8 +92,9 @@ func startOnCall(t *testing.T) onCall {
 func (c onCall) awaitOutput(command string, fails bool, pattern string) {
 	c.Helper()
 	want := regexp.MustCompile(strings.ReplaceAll(strings.ReplaceAll(pattern, " ", " +"), "…", "(?s:.*)"))
+	arguments := strings.Fields(command)
 	poll.Eventually(c.T, 3*time.Minute, "kubectl tombolo "+command+" prints "+pattern, func() error {
-		out, err := c.Plugin(append(strings.Fields(command), "--namespace", c.Namespace)...)
+		out, err := c.Plugin(append([]string{arguments[0], "--namespace", c.Namespace}, arguments[1:]...)...)
 		if !want.MatchString(out) || fails && err == nil || !fails && err != nil && strings.HasPrefix(command, "trace") {
 			return fmt.Errorf("it prints:\n%s%v", out, err) //nolint:errorlint // err may be nil
 		}
@@ -118,10 +119,11 @@ func (c onCall) traceWorkingConnections() {
 	c.Kubectl("create", "rolebinding", "exec", "--role=exec", "--user=developer")
 	c.awaitOutput("trace web db:80 --as developer", false, `lookup db\.…within this host…backend is `+c.db.Status.PodIP+":8080…attempt connected")
 	c.awaitOutput("trace web single:80", false, "over the link…backend is…attempt connected")
+	c.awaitOutput("trace web localhost:8080", false, "to the pod itself…attempt connected")
 	c.awaitOutput("trace web db:80 --as nobody", true, "forbidden")
 	c.awaitOutput("status site", false, "\n$")
 	c.awaitOutput("status site --all", false, "ok dns the cluster DNS responds")
-	c.awaitOutput("wait", false, "1 of 1 hosts")
+	c.awaitOutput("wait --namespace=", false, "1 of 1 hosts")
 }
 
 func (c onCall) traceMistakes() {

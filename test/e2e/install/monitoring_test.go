@@ -100,7 +100,7 @@ func TestMonitoring(t *testing.T) {
 		framework.Must(t, spot.host.HostProcess.Kill())
 		framework.Must(t, f.HostProcess.Kill())
 		p.awaitAlert(t, "TomboloPoolJoinsRejected", "firing", "Requests to pool spot ended with the result refused_token.")
-		p.awaitAlert(t, "TomboloPoolDown", "pending", "Pool spot has lost 1 of its hosts.")
+		p.awaitAlert(t, "TomboloPoolDown", "pending", "Pool spot has lost 1 of its hosts, that of node spot-0.")
 		p.awaitValue(t, `absent(ALERTS{alertname="TomboloPoolHostAbsent"})`, "1")
 		p.awaitAlert(t, "TomboloLinkDown", "firing", "Node over-tls cannot reach its host.")
 		p.awaitValue(t, panelQuery(t, dashboard, "Links down"), "2")

@@ -496,6 +496,21 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertstate="firing", alertname="TomboloPoolHostAbsent", severity="warning", pool="edge", node="edge-0"}', value: 1}
 
+  - name: the loss of a pool's only host raises one alert, which names its Node
+    interval: 1m
+    input_series:
+      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="0", pool="edge"}', values: 1x22}
+      - {series: 'tombolo_pool_release_blocked{job="tombolo", instance="0", pool="edge", node="edge-0"}', values: 0x22}
+      - {series: 'tombolo_pool_host_connected{job="tombolo", instance="0", pool="edge"}', values: 1 1 0x20}
+      - {series: 'kubelet_node_name{job="tombolo", instance="0", node="edge-0"}', values: 1x22}
+      - {series: 'tombolo_host_up{job="tombolo", instance="0"}', values: 1 1 0x20}
+      - {series: 'tombolo_host_upgrade_state{job="tombolo", instance="0", state="Stopped"}', values: 0 0 1x20}
+    promql_expr_test:
+      - expr: max_over_time(ALERTS{alertstate="firing"}[20m])
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertstate="firing", alertname="TomboloPoolDown", severity="critical", pool="edge", node="edge-0"}', value: 1}
+
   - name: a Node that is kept for a StatefulSet's pod is named
     interval: 1m
     input_series:
@@ -666,6 +681,7 @@ tests:
       - {series: 'kubelet_node_name{job="tombolo", instance="b", node="edge-2"}', values: 1x20}
       - {series: 'kubelet_node_name{job="tombolo", instance="c", node="edge-3"}', values: 1x20}
       - {series: 'tombolo_host_up{job="tombolo", instance="a"}', values: 1x20}
+      - {series: 'tombolo_host_up{job="tombolo", instance="b"}', values: 1x20}
       - {series: 'tombolo_host_upgrade_state{job="tombolo", instance="a", state="Failed"}', values: 0 1x19}
       - {series: 'tombolo_host_upgrade_state{job="tombolo", instance="a", state="Stopped"}', values: 0x20}
       - {series: 'tombolo_host_upgrade_state{job="tombolo", instance="b", state="Stopped"}', values: 0 1x19}

@@ -6,7 +6,9 @@ package status
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -15,6 +17,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 )
 
@@ -36,6 +39,18 @@ func QueryProgress(ctx context.Context, client kubernetes.Interface, namespace, 
 	_, hosts, err := listHosts(ctx, client, selector, pool)
 	if err := cmp.Or(err, lists.poolsErr, lists.deploymentsErr, lists.gatewaysErr); err != nil {
 		return nil, err
+	}
+	isPool := func(w appsv1.StatefulSet) bool { return w.Spec.Template.Labels[poolstore.LabelPool] == pool }
+	switch workloads := len(lists.pools) + len(lists.deployments) + len(lists.gateways); {
+	case workloads == 0 && namespace != "":
+		return nil, fmt.Errorf("namespace %s has no pods of Tombolo's chart: correct --namespace", namespace)
+	case len(hosts) > 0:
+	case selector != "":
+		return nil, fmt.Errorf("no Node of Tombolo matches %q: correct --selector", selector)
+	case pool != "" && !slices.ContainsFunc(lists.pools, isPool):
+		return nil, fmt.Errorf("there is no pool %s: correct --pool", pool)
+	case workloads == 0:
+		return nil, errors.New("the cluster has neither pods nor Nodes of Tombolo: check the kubeconfig's context")
 	}
 	p := &Progress{Nodes: len(hosts)}
 	offlineNamed := 0

@@ -29,6 +29,8 @@ const (
 	traceTimeout = 5 * time.Second
 	// maxResolvConf limits what is read of a file that the pod can write.
 	maxResolvConf = 64 << 10
+	// maxNameservers is libc's limit.
+	maxNameservers = 3
 )
 
 // trace does nothing that the node could not do with an exec into the pod.
@@ -54,6 +56,7 @@ func (a *Agent) trace(ctx context.Context, req *networkpb.TraceRequest) (*networ
 		})
 	}
 	if err == nil && addr.IsValid() {
+		addr = addr.Unmap()
 		resp.Address = addr.String()
 		source, to := uint16(req.GetSourcePort()), netip.AddrPortFrom(addr, uint16(req.GetPort())) //nolint:gosec // any port is harmless
 		if err := a.withRouter(func() error { return a.router.StartTrace(source) }); err != nil {
@@ -102,10 +105,26 @@ func resolve(ctx context.Context, resolvConf, name string, resp *networkpb.Trace
 	}
 	defer file.Close()
 	config, err := dns.ClientConfigFromReader(io.LimitReader(file, maxResolvConf))
-	if err != nil || len(config.Servers) == 0 {
-		return netip.Addr{}, errors.New("the pod's resolv.conf has no nameserver")
+	if err != nil {
+		return netip.Addr{}, err
 	}
-	resp.Nameserver = config.Servers[0]
+	// As in libc, a nameserver must be an address. A name would be resolved outside the pod's namespace.
+	servers := slices.DeleteFunc(config.Servers, func(server string) bool {
+		_, err := netip.ParseAddr(server)
+		return err != nil
+	})
+	err = errors.New("the pod's resolv.conf has no nameserver")
+	for _, resp.Nameserver = range servers[:min(len(servers), maxNameservers)] {
+		var addr netip.Addr
+		if addr, err = search(ctx, config, name, resp); err == nil {
+			return addr, nil
+		}
+	}
+	return netip.Addr{}, err
+}
+
+// search asks the nameserver in resp for each name of the search list.
+func search(ctx context.Context, config *dns.ClientConfig, name string, resp *networkpb.TraceResponse) (netip.Addr, error) {
 	client := dns.Client{Timeout: traceTimeout}
 	for _, resp.Name = range config.NameList(name) {
 		for _, kind := range []uint16{dns.TypeA, dns.TypeAAAA} {

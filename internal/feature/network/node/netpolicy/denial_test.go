@@ -26,9 +26,17 @@ func TestDenialNamesTheDirectionThatDenies(t *testing.T) {
 		"both":        {[]string{closedServer, closedClient}, 80, "add an egress rule for TCP port 80 of 10.251.0.3"},
 		"egress, DNS": {[]string{closedClient}, 53, "add an egress rule for DNS"},
 	} {
-		got := evaluator(t, c.specs...).Denial(networkpb.Protocol_PROTOCOL_TCP, addresses["x/a"], netip.AddrPortFrom(addresses["x/b"], c.port)).Text()
+		got := evaluator(t, c.specs...).Denial("x", networkpb.Protocol_PROTOCOL_TCP, addresses["x/a"], netip.AddrPortFrom(addresses["x/b"], c.port)).Text()
 		if !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+func TestDenialNamesNoPolicyOfAnotherNamespace(t *testing.T) {
+	e := evaluator(t, `{podSelector: {}, policyTypes: [Ingress]}`)
+	got := e.Denial("y", networkpb.Protocol_PROTOCOL_TCP, addresses["x/a"], netip.AddrPortFrom(addresses["x/b"], 80)).Text()
+	if !strings.Contains(got, "a NetworkPolicy in another namespace") || strings.Contains(got, "namespace x") || strings.Contains(got, "-n x") {
+		t.Errorf("got %q", got)
 	}
 }

@@ -35,14 +35,13 @@ func (t *Tracer) RecordDenials(ctx context.Context, denials <-chan tunnel.Target
 			return
 		case denied = <-denials:
 		}
-		denial := t.Dialer.Policies.Load().Denial(denied.Protocol, denied.Source.Addr(), denied.Destination)
-		if denial == nil {
-			continue
-		}
 		maps.DeleteFunc(recorded, func(_ types.UID, at time.Time) bool { return t.Clock.Since(at) >= eventPeriod })
 		pods := t.LocalPods()
 		for _, pod := range []*v1.Pod{pods[denied.Source.Addr()], pods[denied.Destination.Addr()]} {
-			if pod != nil && recorded[pod.UID].IsZero() {
+			if pod == nil || !recorded[pod.UID].IsZero() {
+				continue
+			}
+			if denial := t.Dialer.Policies.Load().Denial(pod.Namespace, denied.Protocol, denied.Source.Addr(), denied.Destination); denial != nil {
 				recorded[pod.UID] = t.Clock.Now()
 				recorder.Event(pod, v1.EventTypeWarning, ReasonDenied, denial[0].Sentence())
 			}

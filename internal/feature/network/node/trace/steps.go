@@ -64,6 +64,8 @@ func (l lookup) findings() diagnostics.Findings {
 // attempt is what was observed of a connection.
 type attempt struct {
 	inbound bool
+	// isOwn is set if the destination is an address of the pod itself.
+	isOwn bool
 	// name is empty without a lookup.
 	name        string
 	destination netip.AddrPort
@@ -82,7 +84,11 @@ func (a *attempt) findings() (steps diagnostics.Findings) {
 	if a.name != "" {
 		steps = stepLookup.OK(a.name + " is " + a.destination.Addr().String())
 	}
-	steps = append(steps, stepRoute.OK("the connection to "+a.destination.String()+" goes "+routes[a.route])...)
+	route := routes[a.route]
+	if a.isOwn {
+		route = "to the pod itself"
+	}
+	steps = append(steps, stepRoute.OK("the connection to "+a.destination.String()+" goes "+route)...)
 	if a.backend.IsValid() && a.backend != a.destination {
 		steps = append(steps, stepBackend.OK("its backend is "+a.backend.String())...)
 	}
@@ -107,15 +113,17 @@ func (a *attempt) remedy() string {
 	if a.backend.IsValid() {
 		server = a.backend
 	}
-	const orRoute = "if only the cluster can reach %s, add it to the chart value cluster.egressCIDRs; otherwise, check the server and the site's firewall"
+	const orRoute = "if only the cluster can reach %s, add it to the chart value cluster.egressCIDRs, or set cluster.podToPod for a pod's address; " +
+		"otherwise, check the server and the site's firewall"
+	usesUplink := a.route == networkpb.Route_ROUTE_UNSPECIFIED && !a.isOwn
 	switch rejection, rejected := rejections[a.aborted]; {
 	case a.denial != nil:
 		return a.denial[0].Remedy
 	case rejected:
 		return fmt.Sprintf(rejection, a.destination)
-	case a.route == networkpb.Route_ROUTE_UNSPECIFIED && a.network.Off != "" && a.result != networkpb.Reason_REASON_REFUSED:
+	case usesUplink && a.network.Off != "" && a.result != networkpb.Reason_REASON_REFUSED:
 		return "the pod cannot reach the cluster's addresses, because the cluster network is off: " + a.network.Off
-	case a.route == networkpb.Route_ROUTE_UNSPECIFIED && !server.Addr().IsLoopback():
+	case usesUplink:
 		return fmt.Sprintf(orRoute, server)
 	case a.result == networkpb.Reason_REASON_REFUSED:
 		return fmt.Sprintf("nothing listens at %s: check the port, the Service's targetPort, and that the server is not bound to localhost", server)

@@ -16,6 +16,7 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/flows"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
@@ -40,7 +41,7 @@ type Tracer struct {
 	// Report returns the network's state, or nil while that is unknown.
 	Report func() *diagnostics.Network
 
-	// tracing serializes the traces, because a Dialer has one Watch.
+	// tracing admits one trace at a time, because a Dialer has one Watch.
 	tracing sync.Mutex
 }
 
@@ -50,7 +51,9 @@ func (t *Tracer) Trace(ctx context.Context, pod *v1.Pod, req diagnostics.TraceRe
 	if network == nil {
 		return nil, errors.New("the node has not configured its host's network yet")
 	}
-	t.tracing.Lock()
+	if !t.tracing.TryLock() {
+		return nil, errors.New("the pod's node is running another trace: try again in a few seconds")
+	}
 	defer t.tracing.Unlock()
 	watch := &flows.Watch{SourcePort: uint16(firstPort + rand.N(1<<16-firstPort))} //nolint:gosec // no secret, and below 65536
 	t.Dialer.Watch.Store(watch)
@@ -64,11 +67,7 @@ func (t *Tracer) Trace(ctx context.Context, pod *v1.Pod, req diagnostics.TraceRe
 func (t *Tracer) traceOutbound(
 	ctx context.Context, pod *v1.Pod, req diagnostics.TraceRequest, watch *flows.Watch, network *diagnostics.Network,
 ) (diagnostics.Findings, error) {
-	for _, alias := range pod.Spec.HostAliases {
-		if slices.Contains(alias.Hostnames, req.Host) {
-			req.Host = alias.IP
-		}
-	}
+	req.Host = fromHostsFile(pod, req.Host)
 	call := &networkpb.TraceRequest{PodUid: string(pod.UID), Host: req.Host, Port: uint32(req.Port), SourcePort: uint32(watch.SourcePort)}
 	resp, err := t.Host.Trace(ctx, call)
 	switch err = grpcutil.ToNative(ctx, err); {
@@ -92,8 +91,26 @@ func (t *Tracer) traceOutbound(
 	} else {
 		a.backend, _ = netip.ParseAddrPort(resp.GetBackend()) // it may be empty
 	}
-	t.observeBackend(&a, t.addressOf(pod, addr), watch)
+	source := t.addressOf(pod, addr)
+	a.isOwn = addr.IsLoopback() || addr == source
+	t.observeBackend(&a, pod, source, watch)
 	return a.findings(), nil
+}
+
+// fromHostsFile returns the address that a pod's /etc/hosts has for a name, or else the name.
+func fromHostsFile(pod *v1.Pod, name string) string {
+	switch {
+	case name == "localhost":
+		return "127.0.0.1"
+	case name == cri.Hostname(pod) && pod.Status.PodIP != "":
+		return pod.Status.PodIP
+	}
+	for _, alias := range pod.Spec.HostAliases {
+		if slices.Contains(alias.Hostnames, name) {
+			return alias.IP
+		}
+	}
+	return name
 }
 
 // traceInbound passes the Dialer a flow, as a gateway would.
@@ -130,17 +147,17 @@ func (t *Tracer) traceInbound(
 	} else if err != nil {
 		a.result, a.aborted, a.failure = tunnel.ReasonOf(err), tunnel.ReasonOf(err), err.Error()
 	}
-	t.observeBackend(&a, req.From, watch)
+	t.observeBackend(&a, pod, req.From, watch)
 	return a.findings(), nil
 }
 
 // observeBackend adds the Dialer's choice, and the policies' verdict on the backend.
-func (t *Tracer) observeBackend(a *attempt, source netip.Addr, watch *flows.Watch) {
+func (t *Tracer) observeBackend(a *attempt, pod *v1.Pod, source netip.Addr, watch *flows.Watch) {
 	if endpoint := watch.Endpoint.Load(); endpoint != nil {
 		a.backend = *endpoint
 	}
 	if a.backend.IsValid() && a.failure != "" {
-		a.denial = t.Dialer.Policies.Load().Denial(networkpb.Protocol_PROTOCOL_TCP, source, a.backend)
+		a.denial = t.Dialer.Policies.Load().Denial(pod.Namespace, networkpb.Protocol_PROTOCOL_TCP, source, a.backend)
 	}
 }
 
@@ -172,7 +189,8 @@ func (t *Tracer) failedLookup(pod *v1.Pod, name string, resp *networkpb.TraceRes
 		endpoints = table.DNSEndpoints
 	}
 	for _, endpoint := range endpoints {
-		if l.denial = t.Dialer.Policies.Load().Denial(networkpb.Protocol_PROTOCOL_UDP, t.addressOf(pod, endpoint.Addr()), endpoint); l.denial == nil {
+		l.denial = t.Dialer.Policies.Load().Denial(pod.Namespace, networkpb.Protocol_PROTOCOL_UDP, t.addressOf(pod, endpoint.Addr()), endpoint)
+		if l.denial == nil {
 			break
 		}
 	}
