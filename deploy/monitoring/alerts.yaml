@@ -1,4 +1,3 @@
-# Copied from charts/tombolo/monitoring: go test ./test/chart -update
 # Prometheus alert rules for Tombolo. docs/operations.md describes them.
 #
 # The rules depend on no job name. The join with kubelet_node_name adds the label "node", and "max by (node)" merges the two copies
@@ -223,7 +222,10 @@ groups:
       # One failure stops every node of a Helm release, so the alert counts them.
       - alert: TomboloHostUpgradesStopped
         expr: |
-          count(max by (node) (tombolo_host_upgrade_state{state="Stopped"} * on (job, instance, pod) group_left (node) kubelet_node_name) == 1)
+          count(max by (node) (
+            (tombolo_host_upgrade_state{state="Stopped"} and on (job, instance) tombolo_host_up == 1)
+            * on (job, instance, pod) group_left (node) kubelet_node_name
+          ) == 1)
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -233,15 +235,19 @@ groups:
 
   - name: tombolo-pools
     rules:
+      # For a pool's only host, the alert has the Node's name.
       - alert: TomboloPoolDown
         expr: |
           count by (pool) (tombolo_pool_slot_claimed == 1 and tombolo_pool_host_connected == 0)
-          > sum by (pool) (tombolo_pool_slot_claimed) / 2
+          > (sum by (pool) (tombolo_pool_slot_claimed) > 1) / 2
+          or group by (pool, node) (
+            tombolo_pool_release_blocked and on (job, instance) (tombolo_pool_slot_claimed == 1 and tombolo_pool_host_connected == 0)
+          ) and on (pool) sum by (pool) (tombolo_pool_slot_claimed) == 1
         for: 3m
         labels: {severity: critical}
         annotations:
           summary: Most hosts of a pool are disconnected.
-          description: Pool {{ $labels.pool }} has lost {{ $value }} of its hosts. Check its load balancer, and run "kubectl tombolo status --pool {{ $labels.pool }}".
+          description: Pool {{ $labels.pool }} has lost {{ $value }} of its hosts{{ with $labels.node }}, that of node {{ . }}{{ end }}. Check its load balancer, and run "kubectl tombolo status --pool {{ $labels.pool }}".
           runbook_url: https://tombolo-dev.github.io/tombolo/troubleshooting/#most-hosts-of-a-pool-are-down
       # refused_certificate is routine, because a host whose slot was freed gets it. So is deferred, after which the host tries again.
       - alert: TomboloPoolJoinsRejected

@@ -86,6 +86,11 @@ func (emptyRuntime) SelectSandboxes(context.Context, map[string]string) ([]*runt
 	return nil, nil
 }
 
+// SandboxProcess finds no sandbox.
+func (emptyRuntime) SandboxProcess(context.Context, string) (cri.Process, error) {
+	return cri.Process{}, errdefs.ErrNotFound
+}
+
 // SandboxStatus finds no sandbox.
 func (emptyRuntime) SandboxStatus(context.Context, string) (*runtimeapi.PodSandboxStatus, error) {
 	return nil, errdefs.ErrNotFound
