@@ -98,13 +98,14 @@ groups:
           description: Node {{ $labels.node }} cannot inspect {{ $value }} of its pods. Look for hung shims or filesystems on the host.
           runbook_url: https://tombolo-dev.github.io/tombolo/troubleshooting/#a-ready-host-has-a-fault
       # A wrong image name fails pull_image, and a slow exec probe fails exec_sync. Neither is a fault of the node.
+      # The errors of an outage stay in the rate for five minutes, and do not count.
       - alert: TomboloRuntimeErrors
         expr: |
           max by (node, operation_type) (
             (
               rate(kubelet_runtime_operations_errors_total{operation_type!~"pull_image|exec_sync"}[5m])
               / rate(kubelet_runtime_operations_total[5m])
-              and on (job, instance) tombolo_runtime_up == 1
+              and on (job, instance) min_over_time(tombolo_runtime_up[6m]) == 1
             ) * on (job, instance, pod) group_left (node) kubelet_node_name
           ) > 0.1
         for: 15m

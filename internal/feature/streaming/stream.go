@@ -26,7 +26,10 @@ type Stream struct{ tunnel.Reader }
 // NewStream returns the Stream of a TCP flow.
 func NewStream(flow *tunnel.Flow) *Stream { return &Stream{tunnel.Reader{Flow: flow}} }
 
-func (s *Stream) Write(data []byte) (int, error)      { return s.Flow.Write(data) }
+// Write blocks while the peer does not read.
+func (s *Stream) Write(data []byte) (int, error) { return s.Flow.Write(data) }
+
+// ReadFrom implements io.ReaderFrom.
 func (s *Stream) ReadFrom(r io.Reader) (int64, error) { return s.Flow.ReadFrom(r) }
 
 // WriteMessage sends a message behind its size.

@@ -131,6 +131,11 @@ func (i *Installer) install(ctx context.Context, o Options) error {
 	if err := i.System.EndPendingJoin(); err != nil {
 		return err
 	}
+	return i.awaitConnection(ctx, max(o.Timeout, minConnectTimeout))
+}
+
+func (i *Installer) awaitConnection(ctx context.Context, timeout time.Duration) error {
+	member := i.Machine.Membership()
 	cert, err := member.Files.Leaf()
 	if err != nil {
 		return err
@@ -139,7 +144,6 @@ func (i *Installer) install(ctx context.Context, o Options) error {
 		i.progress("%s", member.CopyNotice())
 	}
 	i.progress("Waiting for the host to connect.")
-	timeout := max(o.Timeout, minConnectTimeout)
 	if !i.poll(ctx, timeout, func() bool { return i.Effects.Connected(ctx, i.Machine) }) {
 		return fmt.Errorf("the host joined as %s but has not connected within %s, and keeps trying: see journalctl -u tombolo-host, "+
 			"or run tombolo host uninstall to give up", cert.Subject.CommonName, timeout)

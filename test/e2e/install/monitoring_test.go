@@ -113,6 +113,10 @@ func TestMonitoring(t *testing.T) {
 			}
 		}
 	})
+	t.Run("the link alert resolves", func(t *testing.T) {
+		framework.Must(t, f.StartHostProcess())
+		p.awaitValue(t, `absent(ALERTS{alertname="TomboloLinkDown"})`, "1")
+	})
 	t.Run("every panel has data", func(t *testing.T) {
 		for _, panel := range dashboard.Panels {
 			for _, target := range panel.Targets {
@@ -121,10 +125,6 @@ func TestMonitoring(t *testing.T) {
 				poll.Eventually(t, framework.Timeout, "data in panel "+panel.Title, func() error { return p.checkTarget(t.Context(), target) })
 			}
 		}
-	})
-	t.Run("the link alert resolves", func(t *testing.T) {
-		framework.Must(t, f.StartHostProcess())
-		p.awaitValue(t, `absent(ALERTS{alertname="TomboloLinkDown"})`, "1")
 	})
 	t.Run("every rule was evaluated without an error", func(t *testing.T) {
 		loaded, err := p.rules(t.Context())

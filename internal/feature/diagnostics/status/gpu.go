@@ -14,10 +14,9 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host/gpu"
 )
 
-const (
-	checkGPU diagnostics.Check = "gpu"
-	noGPU                      = "no GPU is allocatable, because "
-)
+const checkGPU diagnostics.Check = "gpu"
+
+const noGPU = "no GPU is allocatable, because "
 
 // gpuFindings names the first missing step between a host's GPUs and the Node's allocatable resources.
 func (v *clusterView) gpuFindings() diagnostics.Findings {

@@ -38,7 +38,8 @@ func (m Membership) Serve(ctx context.Context, logger *slog.Logger, serve ServeF
 		if pool == "" {
 			return serve(ctx, func(bool) {})
 		}
-		await, problem, removal := m.awaitJoin, "", m.describeRemoval(pool)
+		var problem string
+		await, removal := m.awaitJoin, m.describeRemoval(pool)
 		switch err := m.serveClaim(ctx, claim, serve); {
 		case errors.Is(err, errSlotGone):
 			logger.Warn("The host no longer holds its slot in the pool; removing its pods", "pool", pool)

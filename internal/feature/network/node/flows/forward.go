@@ -111,9 +111,7 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 	case flow.PacketOffer().Resumes() && next.Packets == nil: // the next hop would dial
 		flow.Abort(networkpb.Reason_REASON_UNKNOWN_DESTINATION)
 	case !d.allowsDNSAlias(table, flow.Target) && !d.allowed(flow.Context(), table, next):
-		if d.watchOf(flow) == nil { // the user of a trace can choose its source
-			d.Denied(next)
-		}
+		d.noteDenial(flow, next)
 		flow.Abort(networkpb.Reason_REASON_NETWORK_POLICY)
 	case isKubelet:
 		flow.Connect(net.Dialer{}, kubeletAPI)

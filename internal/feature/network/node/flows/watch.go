@@ -38,3 +38,10 @@ func (d *Dialer) noteEndpoint(flow *tunnel.Flow, endpoint netip.AddrPort) {
 		w.Endpoint.Store(new(endpoint))
 	}
 }
+
+// noteDenial ignores a traced flow, because the user of a trace can choose its source.
+func (d *Dialer) noteDenial(flow *tunnel.Flow, denied tunnel.Target) {
+	if d.watchOf(flow) == nil {
+		d.Denied(denied)
+	}
+}
