@@ -4,11 +4,12 @@
 package streaming
 
 import (
-	"io"
+	"slices"
 
 	"google.golang.org/protobuf/encoding/protodelim"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
@@ -26,11 +27,16 @@ type Stream struct{ tunnel.Reader }
 // NewStream returns the Stream of a TCP flow.
 func NewStream(flow *tunnel.Flow) *Stream { return &Stream{tunnel.Reader{Flow: flow}} }
 
-// Write blocks while the peer does not read.
-func (s *Stream) Write(data []byte) (int, error) { return s.Flow.Write(data) }
-
-// ReadFrom implements io.ReaderFrom.
-func (s *Stream) ReadFrom(r io.Reader) (int64, error) { return s.Flow.ReadFrom(r) }
+// Write blocks while the peer does not read. It copies data, because the tunnel keeps each payload until the peer acknowledges it.
+func (s *Stream) Write(data []byte) (written int, _ error) {
+	for chunk := range slices.Chunk(data, networkpb.ChunkBytes) {
+		if err := s.Flow.Send(networkpb.CopyPayload(chunk)); err != nil {
+			return written, err
+		}
+		written += len(chunk)
+	}
+	return written, nil
+}
 
 // WriteMessage sends a message behind its size.
 func (s *Stream) WriteMessage(message proto.Message) error {

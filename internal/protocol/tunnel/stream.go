@@ -67,15 +67,12 @@ func (f *Flow) sendAll(payloads [][]byte) error {
 	return nil
 }
 
-// becomeFast gives the flow enlarged buffers if its throughput and the memory budget allow, and reports whether it has them. Such buffers
-// take at most a quarter of the budget. A flow keeps them while it is idle, so half of that quarter is reserved for flows that reach
-// fastAfter and not just the lower LAN threshold.
+// becomeFast gives the flow enlarged buffers if its throughput and the memory budget allow, and reports whether it did. Such buffers take
+// at most a quarter of the budget. A flow keeps them while it is idle, so half of that quarter is reserved for flows that reach fastAfter
+// and not just the lower LAN threshold.
 func (f *Flow) becomeFast() bool {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
-	if f.fast {
-		return true
-	}
 	a := f.session.account
 	var share int
 	switch {

@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"os"
 	"time"
@@ -45,22 +44,13 @@ func (c *conn) connect(request *streamingpb.DialRequest) error {
 	return nil
 }
 
+// Read reports why the tunnel has ended, which kubectl shows to the user.
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.Stream.Read(p)
-	return n, c.explain(err)
-}
-
-func (c *conn) WriteTo(w io.Writer) (int64, error) {
-	n, err := c.Stream.WriteTo(w)
-	return n, c.explain(err)
-}
-
-// explain replaces the error of a flow whose tunnel has ended by the reason for that, which kubectl shows to the user.
-func (c *conn) explain(err error) error {
 	if errors.Is(err, errLinkDown) {
-		return cmp.Or(c.tunnel.Err(), err)
+		return n, cmp.Or(c.tunnel.Err(), err)
 	}
-	return err
+	return n, err
 }
 
 // RoundTrip returns once the host has responded on the tunnel, the tunnel has ended, or ctx is canceled.
