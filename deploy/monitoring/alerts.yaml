@@ -1,3 +1,4 @@
+# Copied from charts/tombolo/monitoring: go test ./test/chart -update
 # Prometheus alert rules for Tombolo. docs/operations.md describes them.
 #
 # The rules depend on no job name. The join with kubelet_node_name adds the label "node", and "max by (node)" merges the two copies

@@ -72,6 +72,7 @@ func drain(p *PLEG) []Event {
 
 func wantEvents(t *testing.T, p *PLEG, want ...Event) {
 	t.Helper()
+	synctest.Wait() // an event follows the update of the cache
 	if diff := cmp.Diff(want, drain(p)); diff != "" {
 		t.Errorf("events (-want +got):\n%s", diff)
 	}

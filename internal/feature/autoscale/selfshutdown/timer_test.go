@@ -102,7 +102,8 @@ func (m machine) bootScript() string {
 	m.write("instance-id", "first")
 	var parts []struct{ Content string }
 	const end = "# The join follows."
-	m.must(yaml.Unmarshal([]byte(joinscript.Invitation{}.LimitedUserData(append(Commands(24*time.Hour), end)...)), &parts))
+	_, archive, _ := strings.Cut(joinscript.Invitation{}.LimitedUserData(append(Commands(24*time.Hour), end)...), "\n\n")
+	m.must(yaml.Unmarshal([]byte(archive), &parts))
 	script, _, _ := strings.Cut(parts[0].Content, end)
 	return strings.NewReplacer(
 		"/var/lib/cloud/instance/", "./", "/var/lib/cloud/scripts/per-boot/", "./per-boot-",
