@@ -34,7 +34,12 @@ type PacketOffer struct {
 	// Bind is called with the Session before the flow opens, because a reply can arrive at once. It returns the function that gets the
 	// reason with which the flow ends, or nil to withdraw the offer. The peer's offers have no Bind.
 	Bind func(*Session) (ended func(networkpb.Reason))
+	// Answered, if it is set, reports whether a reply has arrived as a packet. That reply can overtake the end of the flow.
+	Answered func() bool
 }
+
+// IsAnswered reports whether there is an offer, and whether its connection exists although its flow may have failed.
+func (o *PacketOffer) IsAnswered() bool { return o != nil && o.Answered != nil && o.Answered() }
 
 // Resumes reports whether there is an offer, and whether its connection exists already.
 func (o *PacketOffer) Resumes() bool { return o != nil && o.Resumed.IsValid() }

@@ -163,6 +163,10 @@ func (p *Proxy) hold(syn heldSYN, packet []byte) {
 			err = p.relay(syn, flow, pending)
 		}
 		for p.mayRetry(err, retryUntil) && backoff.Sleep(p.ctx, p.opts.Clock, retryPeriod) {
+			if flow != nil && flow.PacketOffer().IsAnswered() { // another offer would replace the established connection
+				err = tunnel.AbortError(networkpb.Reason_REASON_PACKETS)
+				break
+			}
 			if flow, err = p.open(target, syn.first); err == nil {
 				err = p.relay(syn, flow, pending)
 			}

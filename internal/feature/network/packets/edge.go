@@ -139,9 +139,16 @@ func (d *Edge) Offer(t tunnel.Target, first tunnel.FirstPacket) *tunnel.PacketOf
 		if e == nil {
 			return nil
 		}
+		offer.Answered = func() bool { return d.isAnswered(e) }
 		return func(reason networkpb.Reason) { d.unpin(e, reason) }
 	}
 	return offer
+}
+
+func (d *Edge) isAnswered(e *entry) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return e.answered || e.successor != nil && e.successor.answered
 }
 
 // renumber returns another source for a TCP connection whose addresses and ports are taken, as the kernel's NAT would. A client may use one
@@ -383,7 +390,8 @@ func (d *Edge) handleNotice(from *port, message []byte) {
 		e := d.table.entries[Connection{Protocol: c.Protocol, Source: c.Source, Destination: frontend}]
 		if e != nil && e.down == from && e.phase == offered && d.opts.Adopt != nil {
 			d.table.remove(e)
-			d.replace(&entry{Connection: c, frontend: frontend, clientPort: e.clientPort, up: e.up, down: e.down, group: e.group, phase: offered})
+			e.successor = &entry{Connection: c, frontend: frontend, clientPort: e.clientPort, up: e.up, down: e.down, group: e.group, phase: offered}
+			d.replace(e.successor)
 		}
 	}
 }

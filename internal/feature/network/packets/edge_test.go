@@ -4,10 +4,12 @@
 package packets
 
 import (
+	"net/netip"
 	"testing"
 
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
@@ -42,5 +44,24 @@ func TestSYNEndsTheEntryOfAnEarlierConnection(t *testing.T) {
 		if passed != want {
 			t.Errorf("after packet %d, the flows have got %d packets, want %d", want, passed, want)
 		}
+	}
+}
+
+func TestOfferIsAnsweredByTheEndpointThatTheNextHopSelects(t *testing.T) {
+	d := NewEdge(EdgeOptions{Group: func(Connection) string { return "" }, Clock: clock.RealClock{}, Adopt: func(Tracked) error { return nil }})
+	session := tunnel.NewSession(nil, tunnel.Options{Limits: tunnel.PeerLimits, Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{}})
+	service := netip.MustParseAddrPort("10.96.0.7:80")
+	syn := tunnel.FirstPacket{Header: make([]byte, tcpFlags+1)}
+	syn.Header[tcpFlags] = tcpSYN
+	offer := d.Offer(tunnel.Target{Protocol: networkpb.Protocol_PROTOCOL_TCP, Source: tcp4.Source, Destination: service}, syn)
+	offer.Bind(session)
+	d.handleNotice(d.portOf(session), notice(kindEndpoint, tcp4, service))
+	if offer.IsAnswered() {
+		t.Fatal("the offer is answered before any reply")
+	}
+	reply, _ := parse(message(tcp4.reversed(), tcpSYN|tcpACK, nil))
+	d.table.track(d.table.entries[tcp4], &reply, true)
+	if !offer.IsAnswered() {
+		t.Error("the offer is not answered after the endpoint's reply")
 	}
 }

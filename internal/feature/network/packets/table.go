@@ -66,6 +66,8 @@ type entry struct {
 	finUp, finDown, isReset bool
 	// refusals counts the refused attempts since the loss of the next hop.
 	refusals int
+	// successor has replaced an offered entry, because the next hop has selected an endpoint.
+	successor *entry
 }
 
 func (e *entry) isClosed() bool { return e.isReset || e.finUp && e.finDown }
