@@ -8,6 +8,12 @@
 //
 // To add a kind of link, add a scheme to ParseTarget and a dial function.
 //
+// # Congestion control
+//
+// Each end requests BBR for the data that it sends, and keeps the kernel's default if that is denied. The host process has CAP_NET_ADMIN.
+// A node pod needs bbr in net.ipv4.tcp_allowed_congestion_control of its ordinary node. That list applies to all network namespaces and
+// is read-only in a pod's, so securityContext.sysctls cannot set it. An SSH server, or a proxy that terminates TCP, uses its own algorithm.
+//
 // # Threats
 //
 //   - On the --listen port of a host, a reverse:// node or a pool, unauthenticated connections are limited and are dropped first.

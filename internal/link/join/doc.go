@@ -34,6 +34,7 @@
 //   - "the pool assigns the host's name", "host name mismatch": omit --name. If the machine has joined under another name, run "tombolo
 //     host reset".
 //   - "an interrupted join of this host had a token with other labels": revoke the node that the message names, and join again.
+//   - "missing from the join store": restore a newer join directory, or join the host again with a new token. The host keeps its pods.
 //   - "waiting for another process to release the lock": stop the hung "tombolo token" command that holds the join directory.
 //
 // # Concurrency

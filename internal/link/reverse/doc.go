@@ -24,6 +24,11 @@
 // no other machine replaces a live connection. A copy may be the original on new hardware, so it is accepted when it is alone, after a delay.
 // A host that describes no machine replaces every connection of its identity.
 //
+// # Errors and their remedies
+//
+//   - "the host's certificate expired without being renewed": a host in a pool renews it and reconnects by itself. Join any other host
+//     again with a new token, or issue a new certificate.
+//
 // # Concurrency
 //
 // An Acceptor is safe for concurrent use. It runs one goroutine to accept, one to revalidate the certificate and one per

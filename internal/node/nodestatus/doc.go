@@ -33,6 +33,11 @@
 // A machine is new if its Node is, or if that Node names another claim or system UUID. The Node then loses the labels that the former
 // machine's CSI drivers have added, and is NotReady during the host's test sandbox. A restart of either process, or a reboot, does neither.
 //
+// # Errors and their remedies
+//
+//   - "missing node capacity for resources": the host cannot measure them. For ephemeral-storage, check the filesystem of Tombolo's state
+//     directory on the host. --capacity can set the amounts instead.
+//
 // # Differences from the kubelet
 //
 //   - When no pod can start although the runtime reports no fault, the kubelet's Node keeps attracting pods. Tombolo's gets the conditions
