@@ -6,9 +6,13 @@ package main
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/soak/journal"
@@ -18,6 +22,8 @@ import (
 type hazards struct {
 	// released lasts while a process of the last release may run, which has only flows.
 	released period
+	// rolledForward means that Helm has returned from the rollback to the working tree.
+	rolledForward bool
 	// workerLosses are the power losses of the worker with the workloads' pods.
 	workerLosses []period
 	// kills are the times of the SIGKILLs of the processes that forward packets.
@@ -44,13 +50,24 @@ func (l *hazardLog) snapshot() hazards {
 
 // observeReleasedProcesses records when the gateways and the edge hosts have followed the end of the rollback.
 func (r *run) observeReleasedProcesses(ctx context.Context) {
-	if r.shop.snapshot().rollback.to.IsZero() || !r.hazards.snapshot().released.to.IsZero() {
+	if h := r.hazards.snapshot(); !h.rolledForward || !h.released.to.IsZero() {
 		return
 	}
-	if r.releaseSettled(ctx) == nil && r.edgeNodesSettled(ctx) == nil {
+	if r.edgeNodePodsAreCurrent(ctx) && r.releaseSettled(ctx) == nil && r.edgeNodesSettled(ctx) == nil {
 		r.hazards.update(func(h *hazards) { h.released.to = time.Now() })
 		r.report.logf("all processes are of the working tree again")
 	}
+}
+
+func (r *run) edgeNodePodsAreCurrent(ctx context.Context) bool {
+	isCurrent := func(c v1.Container) bool { return c.Image == r.release.current.image().Names[0] }
+	for slot := range poolSize {
+		pod, err := r.client.CoreV1().Pods(releaseNamespace).Get(ctx, fmt.Sprint(objectName(edgePool), "-", slot), metav1.GetOptions{})
+		if err != nil || !slices.ContainsFunc(pod.Spec.Containers, isCurrent) {
+			return false
+		}
+	}
+	return true
 }
 
 // checkConnections checks the connections that were opened since begin. It must precede the deletion of their servers.

@@ -22,8 +22,8 @@
 //  4. Checks: the cluster must converge within five minutes. The workloads are then deleted, and the baseline must return.
 //
 // During the outage and the faults, the DaemonSet "shop", which has tombolo.dev/pull-before-stop, gets one new image after the other from a
-// slow registry. None of its pods may begin to stop while its host's containerd lacks the next image (I20). Only a full disk and the
-// rollback excuse that, and at least one pod must have waited without either.
+// slow registry. None of its pods may begin to stop while its host's containerd lacks the next image (I20). Only a full disk excuses
+// that, and at least one pod must have waited without one.
 //
 // Each client holds a connection to the echo of each target. One between a host and the cluster must outlast every fault, except the
 // rollback and a power loss at one of its ends.

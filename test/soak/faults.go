@@ -171,9 +171,8 @@ func (r *run) rollBackAndUpgrade(ctx context.Context) error {
 	r.control.Lock()
 	defer r.control.Unlock()
 	r.report.logf("fault: helm rollback to the last release")
-	begin := time.Now()
-	defer r.shop.update(func(s *shopRecord) { s.rollback.from = begin })
-	r.hazards.update(func(h *hazards) { h.released.from = begin })
+	r.hazards.update(func(h *hazards) { h.released.from = time.Now() })
+	defer r.hazards.update(func(h *hazards) { h.rolledForward = true })
 	if err := r.release.rollBack(ctx); err != nil {
 		return err
 	}

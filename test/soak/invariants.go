@@ -132,15 +132,11 @@ func overlaps(periods []period, from, to time.Time) bool {
 	return slices.ContainsFunc(periods, func(p period) bool { return p.from.Before(to) && p.to.After(from) })
 }
 
-// checkReleases checks invariant I20 for the shop's pods, and counts those that ran on while their replacement's image was missing. Two
-// faults may end a wait: a full disk, and the rollback to a release that lacks the annotation.
+// checkReleases checks invariant I20 for the shop's pods, and counts those that ran on while their replacement's image was missing. Only
+// a full disk may end a wait.
 func checkReleases(
 	events []journal.Event, pods map[string]podRecord, shop shopRecord, disrupted map[string]disruptions,
 ) (waited int, found []violation) {
-	rollback := []period{{shop.rollback.from, cmp.Or(shop.rollback.to, time.Now())}}
-	if shop.rollback.from.IsZero() {
-		rollback = nil
-	}
 	for uid, record := range pods {
 		pod, deleted := record.pod, record.deletionRequested
 		next := slices.Index(shop.images, pod.Spec.Containers[0].Image) + 1
@@ -150,7 +146,7 @@ func checkReleases(
 		}
 		// An eviction precedes the deletion.
 		since := slices.MinFunc([]time.Time{cmp.Or(deleted, stopped), stopped}, time.Time.Compare)
-		if overlaps(disrupted[pod.Spec.NodeName].fullDisks, since.Add(-evictionLag), stopped) || overlaps(rollback, since, stopped) {
+		if overlaps(disrupted[pod.Spec.NodeName].fullDisks, since.Add(-evictionLag), stopped) {
 			continue
 		}
 		image := shop.images[next]

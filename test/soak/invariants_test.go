@@ -75,17 +75,15 @@ func TestCheckReleases(t *testing.T) {
 	for name, c := range map[string]struct {
 		image              string
 		lastMissing        int
-		fullDisk, rollback period
+		fullDisk           period
 		waited, violations int
 	}{
-		"the pod waits":                    {image: "v1", lastMissing: 109, waited: 1},
-		"the image precedes the deletion":  {image: "v1", lastMissing: 99},
-		"the hook precedes the image":      {image: "v1", lastMissing: 111, violations: 1},
-		"the pod has no replacement":       {image: "v2", lastMissing: 111},
-		"a full disk ends the wait":        {image: "v1", lastMissing: 111, fullDisk: during},
-		"the rollback ends the wait":       {image: "v1", lastMissing: 111, rollback: during},
-		"the rollback has not ended":       {image: "v1", lastMissing: 111, rollback: period{from: second(1)}},
-		"earlier faults do not end a wait": {image: "v1", lastMissing: 111, fullDisk: before, rollback: before, violations: 1},
+		"the pod waits":                   {image: "v1", lastMissing: 109, waited: 1},
+		"the image precedes the deletion": {image: "v1", lastMissing: 99},
+		"the hook precedes the image":     {image: "v1", lastMissing: 111, violations: 1},
+		"the pod has no replacement":      {image: "v2", lastMissing: 111},
+		"a full disk ends the wait":       {image: "v1", lastMissing: 111, fullDisk: during},
+		"an earlier full disk":            {image: "v1", lastMissing: 111, fullDisk: before, violations: 1},
 	} {
 		pod := &v1.Pod{Spec: v1.PodSpec{NodeName: "edge-0", Containers: []v1.Container{{Image: c.image}}}}
 		pod.Labels = map[string]string{labelApp: appShop}
@@ -93,7 +91,6 @@ func TestCheckReleases(t *testing.T) {
 		record := shopRecord{
 			images:      []string{"v1", "v2"},
 			lastMissing: map[imageOnNode]time.Time{{"v2", "edge-0"}: second(c.lastMissing), {"v2", "edge-1"}: second(200)},
-			rollback:    c.rollback,
 		}
 		waited, found := checkReleases(events, pods, record, map[string]disruptions{"edge-0": {fullDisks: []period{c.fullDisk}}})
 		if waited != c.waited || len(found) != c.violations {

@@ -84,7 +84,6 @@ func (r *run) execute(ctx context.Context) error {
 		background.Go(func() { r.logUpgrades(ctx) })
 		background.Go(func() { every(ctx, pollInterval, r.superviseManagers) })
 		background.Go(func() { every(ctx, pollInterval, func() { r.observeImages(ctx) }) })
-		background.Go(func() { every(ctx, pollInterval, func() { r.observeRollback(ctx) }) })
 		background.Go(func() { every(ctx, pollInterval, func() { r.observeReleasedProcesses(ctx) }) })
 		err = r.runPhases(ctx)
 	}

@@ -8,11 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"slices"
 	"sync"
 	"time"
 
-	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -41,8 +39,6 @@ type shopRecord struct {
 	images []string
 	// lastMissing is the last time at which containerd lacked an image.
 	lastMissing map[imageOnNode]time.Time
-	// rollback is when the edge pool's node pods could be of the last release. Its end is zero until it is known.
-	rollback period
 }
 
 type imageOnNode struct{ image, node string }
@@ -137,20 +133,4 @@ func (r *run) observeImages(ctx context.Context) {
 			r.shop.update(func(s *shopRecord) { s.lastMissing[imageOnNode{image, m.node}] = asked })
 		}
 	}
-}
-
-// observeRollback records the end of the rollback once each node pod of the edge pool is of the working tree again.
-func (r *run) observeRollback(ctx context.Context) {
-	if rollback := r.shop.snapshot().rollback; rollback.from.IsZero() || !rollback.to.IsZero() {
-		return
-	}
-	isCurrent := func(c v1.Container) bool { return c.Image == r.release.current.image().Names[0] }
-	for slot := range poolSize {
-		pod, err := r.client.CoreV1().Pods(releaseNamespace).Get(ctx, fmt.Sprint(objectName(edgePool), "-", slot), metav1.GetOptions{})
-		if err != nil || !slices.ContainsFunc(pod.Spec.Containers, isCurrent) {
-			return
-		}
-	}
-	r.shop.update(func(s *shopRecord) { s.rollback.to = time.Now() })
-	r.report.logf("shop: the node pods are of the working tree again")
 }
