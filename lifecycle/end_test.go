@@ -20,7 +20,7 @@ func TestVolumeCleanupFailureIsReported(t *testing.T) {
 		w.run(testPod("a"))
 		w.host.setRemoveErr(errors.New("operation not permitted"))
 		w.api.delete("a", 1)
-		w.eventually("told", 10*time.Second, w.recorded("FailedUnmount Pod termination is blocked until its volumes can be removed from the host: "))
+		w.eventually("the event", 10*time.Second, w.recorded("FailedUnmount Pod termination is blocked until its volumes can be removed from the host: "))
 		w.host.setRemoveErr(nil)
 		w.eventually("gone", 2*time.Minute, w.gone("a"))
 	})

@@ -26,4 +26,4 @@ const (
 )
 
 // ParseTarget parses a host's URL.
-var ParseTarget = link.ParseTarget
+func ParseTarget(text string) (Target, error) { return link.ParseTarget(text) }

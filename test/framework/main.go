@@ -19,7 +19,7 @@ import (
 // PreparedVariable tells a suite that make e2e has prepared the machine and built the artifacts.
 const PreparedVariable = "TOMBOLO_E2E_PREPARED"
 
-// RequiredVariable tells a suite that only its required tests run, so the optional artifacts are not built.
+// RequiredVariable is set while only the required tests run. The optional artifacts are then not built.
 const RequiredVariable = "TOMBOLO_E2E_REQUIRED"
 
 // current is the suite of this process.

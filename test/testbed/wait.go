@@ -26,7 +26,7 @@ func Await(ctx context.Context, period, timeout time.Duration, check func(contex
 	var last error
 	err := wait.PollUntilContextTimeout(ctx, period, timeout, true, func(ctx context.Context) (bool, error) {
 		err := check(ctx)
-		// A check that the timeout has interrupted does not tell the cause.
+		// A check that the timeout has interrupted does not report the cause.
 		if last == nil || ctx.Err() == nil {
 			last = err
 		}

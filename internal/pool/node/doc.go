@@ -51,7 +51,7 @@
 //	8 pod      ends the handover, starts the node                          claim: NEW
 //
 // Step 3 decides between two machines, and step 4 is the replacement. Until then, the old machine can return, and keeps everything. A check
-// that finds it connected deletes the token. After step 4, the old machine is told of its revocation, and removes its pods. No node runs
+// that finds it connected deletes the token. After step 4, the old machine learns of its revocation, and removes its pods. No node runs
 // between steps 6 and 8, so step 7 deletes no pod that has run on the new machine. The Node is never deleted. NEW inherits the labels of OLD,
 // because a node removes the labels that it no longer sets.
 //

@@ -25,7 +25,7 @@ func queryKubelet(ctx context.Context, address string) error {
 			return err
 		}
 		request.Header = header
-		response, err := client.Do(request) //nolint:gosec // as above
+		response, err := client.Do(request) //nolint:gosec // the test chooses the address
 		if err != nil {
 			return err
 		}
