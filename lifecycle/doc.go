@@ -68,6 +68,7 @@
 //   - The labels and ephemeral containers that are added to a running pod. The API server's limit for an object applies.
 //   - The nodePublishSecretRef Secrets of inline CSI volumes, which the node holds while their driver works.
 //   - The output of exec probes and hooks, of which the host briefly holds up to 16 MiB each.
+//   - The sum of a host's responses, each of which has at most 16 MiB. A compromised host can thus exhaust its own node process.
 //
 // # Concurrency
 //

@@ -18,6 +18,9 @@
 // A hook that starts late gets at least one second. If the pod is deleted after it has completed, the hooks still run, within the shorter
 // of the pod's and the deletion's grace periods.
 //
+// If the pod is deleted, evicted or marked as Failed while a regular container still runs, the containers that had already exited get no
+// hook.
+//
 // A node process that starts after the pod's deletion has to infer whether the pod completed first: see Due. After a forced deletion, that
 // process has no pod object, and stops any running hook.
 //

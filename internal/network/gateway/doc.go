@@ -22,6 +22,8 @@
 //   - A listener on 127.0.0.1:8474 (chart: gateway.metricsPort) serves probes and metrics.
 //   - With --node-name, a listener on TCP port 8475 accepts the Tombolo nodes. If the port is taken, the gateway runs without it.
 //
+// The gateway needs CAP_MKNOD to create /dev/net/tun in its container, and without it all its connections are flows.
+//
 // # The last hop
 //
 // With --node-name, the gateway also connects pods on hosts to the pods on its node, from the client's address. It dials in its own

@@ -44,11 +44,19 @@
 //     unless the namespace is also a top-level domain, such as dev.
 //   - With --pod-to-pod, a host has one route for each pod if the cluster's CNI assigns addresses itself. While pods change more often than
 //     once a second, a new one becomes reachable at its IP up to 1.5 s late. ClusterIPs are not delayed.
+//   - While a site network's traffic falls back to the link, a pod cannot reach one backend at two addresses, such as two Services, from
+//     the same source port at once. The second TCP connection is reset, and the second UDP flow gets no response.
+//   - A hostNetwork pod sees the first address of the host's pod CIDR as the source of every connection from the cluster.
+//   - A NodePort at the host's own addresses keeps the client's address, and reaches no hostNetwork pod.
+//   - --block-metadata also covers the machine's other containers if the owner's CNI does not use the bridge plugin as its gateway.
 //
 // # Costs and consent in a site network
 //
 // Each peer costs a host one probe per second and one nftables rule per pod CIDR. Two hosts that report the same address use only the link.
 // So do queries to the cluster DNS that the host cannot answer itself.
+//
+// Two hosts also use the link if only one of them enforces NetworkPolicy, because one side of each connection would be unchecked. A
+// connected host sends no new Service connections to a disconnected peer's pods, because those are marked as not ready.
 //
 // A host without --site-cidr ends all direct traffic at startup. Until the node configures it again, the share of a Service's connections
 // that belongs to the site network's backends fails. If the consent is only narrowed, by a smaller --site-cidr that still contains the

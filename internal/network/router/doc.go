@@ -67,6 +67,9 @@
 // software's ip rules. "ip route show table local proto 84" lists the copies. Tombolo's own ip rules have priority 8470, or stand just
 // ahead of the first rule of other software.
 //
+// Tombolo cannot get ahead of a rule with priority 0, which can therefore override its own. The host's owner must give that rule a higher
+// number.
+//
 // Table 8470 and the router's local table can have a route for each pod of the cluster. An nftables set cannot replace the first, because
 // the kernel chooses a socket's source address from its route before any rule sees a packet. Ensure reads neither table: the kernel filters
 // each dump by table, and a table that no ip rule or VRF uses counts as empty.
@@ -80,6 +83,9 @@
 // Outside a site network, nft_fib_inet is optional. Without it, the rules list the host's addresses, so a hostPort works at a new address
 // only after the next repair. Outside a site network and without UDP hostPorts, nf_conntrack_netlink is optional too. Without it, stale
 // conntrack entries stay until they time out.
+//
+// A UDP client that keeps sending then stays with a Service's endpoint after its removal, so a host with the cluster network should have
+// that module.
 //
 // # Concurrency
 //

@@ -19,6 +19,9 @@
 // A TokenReview is cached for 2 minutes, an allowed SubjectAccessReview for 5 minutes and a denied one for 30 seconds. An unknown route
 // needs the HTTP method's verb on nodes/proxy. The minimum TLS version is 1.2.
 //
+// While the API server is unreachable, a caller without a cached decision is rejected. --enable-debugging-handlers=false also disables
+// /runningpods/, /tombolo/checks and the restarts of containerd and the machine.
+//
 // # Configuration
 //
 // /configz returns {"kubeletconfig": …} in version kubelet.config.k8s.io/v1beta1, including discovered values such as the cgroup driver and
@@ -34,11 +37,17 @@
 // counters of the cgroups, and those of the network. It measures storage only for scrapes, which get the cached result. Unlike with a
 // kubelet, a claim that is bound to a hostPath volume reports its usage too.
 //
+// With cgroup v2, container_memory_failcnt is always 0, and so is container_memory_max_usage_bytes before Linux 5.19. memory.availableBytes
+// appears only for a pod or container with a memory limit.
+//
 // # Logs
 //
 // sinceSeconds uses the host's clock, which also timestamps the lines. The log of a container that containerd has removed is available for
 // as long as its file exists. A log record rarely reaches the size limit, because containerd splits long lines into records of 16 KiB,
 // unless its max_container_log_line_size is changed.
+//
+// sinceTime is a time by the host's clock too. An interrupted log ends with an error line, except with follow and timestamps, where that
+// line would make log collectors skip lines when they resume.
 //
 // # Substituted pods
 //

@@ -13,6 +13,9 @@
 // Kubernetes sets a pod's eviction time at the first NoExecute taint, and only an unlimited toleration cancels it. The pods' own
 // tolerations can therefore keep the status False, or True until the timeout (lostLink.status).
 //
+// Taints apply to the whole Node, so one pod with different tolerationSeconds for the two taints can make the other pods' eviction earlier
+// or later.
+//
 // # While pods cannot start
 //
 // A Node that has PodStartBlocked or HostOutdated, or is Ready without a link, reports DiskPressure with the reason PodsCannotStart. A node

@@ -41,6 +41,9 @@
 // Logs and events show the URL without its user, password and query, and never show the headers. An https:// URL is verified against the
 // system's CAs or, if there are none, as in the container image, against built-in public CAs.
 //
+// To trust only a private CA, set SSL_CERT_FILE. The URL's credentials belong in the config file or the environment, because other users
+// can read a command line.
+//
 // # Concurrency
 //
 // Mux.Run owns and joins all goroutines. A Sink is safe for concurrent use. Delivered pods are shared and must not be modified.

@@ -7,6 +7,9 @@
 // The host's polled facts only raise conditions and start a pass. A pod is evicted on signals that were read for that decision, so
 // stale signals and a lost link evict nothing.
 //
+// If the reservations and the hard threshold leave no memory for pods, the reserved memory is not enforced. Pods are still evicted when the
+// host itself runs low.
+//
 // # Concurrency
 //
 // Manager.Run has one goroutine per condition, so that a slow disk measurement does not delay the response to memory pressure.

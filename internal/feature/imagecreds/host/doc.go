@@ -13,6 +13,8 @@
 // If the registry rejects the pod's pull secrets and the matching providers return nothing, the host also tries an anonymous pull, unlike
 // the kubelet. With unix:// the node exports the providers' metrics, and over ssh:// they are not available.
 //
+// A plugin that needs HOME must get it from the provider's env.
+//
 // # Concurrency
 //
 // Providers is safe for concurrent use. Concurrent pulls from one repository share one execution of each plugin,

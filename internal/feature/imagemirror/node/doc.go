@@ -22,6 +22,9 @@
 // Pods choose the image names, and registries the redirects and token realms. Every connection is therefore checked after name
 // resolution, and plain HTTP needs an entry for that host. Errors reach pod events without credentials or signed URLs, and never the host.
 //
+// A hostname that only the proxy of HTTPS_PROXY can resolve cannot be checked. The sandbox image comes through the node only if its
+// registry is listed.
+//
 // A pull survives a replaced link connection, except over ssh://, and is repeated after a restart of either process, with the data that
 // the host has kept. During offline operation, all pulls are direct.
 //

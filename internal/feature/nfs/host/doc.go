@@ -11,6 +11,8 @@
 // a share is mounted is read from the mount table, never from the mount. Package local unmounts a share with the rest of the pod's
 // directory. It removes the mount point with rmdir before any recursive removal, so a failed unmount cannot cost a file on the share.
 //
+// If files were written to the mount point while the share was not mounted, a deleted pod therefore stays Terminating until they are moved.
+//
 // # Differences from the kubelet
 //
 //   - The helper gets retry=0 unless the volume sets that option, so that the pod's event has the error at once. The pod worker retries.

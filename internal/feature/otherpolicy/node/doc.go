@@ -8,6 +8,8 @@
 // While a policy concerns a workload, the node also keeps it in an annotation of its Node, because a rollout or a CronJob can leave the host
 // without a pod during a restart of the node process.
 //
+// A kind of policy that the node may not list is ignored, with a warning in the log.
+//
 // # Concurrency
 //
 // The admission check runs concurrently with the scan.

@@ -20,6 +20,11 @@
 // wait therefore often begins while the host is unreachable. The images then count as missing, the Node's taints for its conditions do
 // not count, and no state of the controller ends the wait until the host responds.
 //
+// The replacement's template must still select and tolerate the Node, and its images with the pull policy Never do not count. A pod does
+// not wait if its grace period is below 2 s, if the node may not read its controller, or if its images differ from those of its own
+// revision, as behind a webhook that rewrites them. After the undo of a Deployment's rollout, the replacement briefly runs beside the
+// waiting pod.
+//
 // # Concurrency
 //
 // The gate's Run owns one goroutine for the source and one per waiter, and a waiter owns its puller.

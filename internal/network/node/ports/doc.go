@@ -5,4 +5,6 @@
 // Its types belong to one goroutine.
 //
 // At an exposed port, the node accepts a TCP connection before it dials the backend, and resets it if the host has none.
+//
+// An exposed Service rejects new connections while the node pod is being replaced, unless a second node exposes it under the same name.
 package ports
