@@ -17,7 +17,7 @@
 // # Threats
 //
 //   - On the --listen port of a host, a reverse:// node or a pool, unauthenticated connections are limited and are dropped first.
-//     Rejections are counted, and their logging is rate-limited.
+//     Rejections are counted, and their logging is rate-limited. Hosts behind an ingress have its address, and share one client's limit.
 //   - A join token has 192 random bits, and checking it costs less than the TLS handshake.
 //   - A join line's curl pins a key that only the pool's pods have, so nothing on the path can alter the download, except for the ingress
 //     with wss://. Anyone can download the binary, but downloads cause no API request. The line proves its token with a one-way digest,

@@ -6,6 +6,7 @@
 // process exits when the connection closes.
 //
 // Host keys are always verified, and the script that executes the binary first verifies its checksum. Errors include a remedy.
+// Every jump host gets the same login key, and needs an entry in known_hosts. The key files can be replaced without a restart.
 //
 // The package does not know what the connections carry or what the binary does. If the host has zstd or gzip, the upload is compressed.
 //
@@ -19,7 +20,8 @@
 //     decompressed file and renames it.
 //  5. The host process waits for its predecessor to exit, locks the root directory and starts serving. Both ends run the same version.
 //
-// The log of the host process's output is rate-limited, and its key left_out counts the dropped lines.
+// The log of the host process's output is rate-limited, and its key left_out counts the dropped lines. An error in the image
+// credential providers' config appears in the Node's Ready condition, and the providers' metrics are not available.
 //
 // # Known hosts
 //
@@ -36,6 +38,9 @@
 //
 // If only the node notices that a connection failed, the old host process exits once it has been idle for 15 s and a new one waits, or
 // after the link timeout. Two processes therefore never share a root directory.
+//
+// When the host process exits, exec and sleep hooks continue, but an httpGet hook is interrupted. Until the node reconnects, nothing
+// restores the routes, firewall rules and sysctls that another program changes.
 //
 // # Errors and their remedies
 //
