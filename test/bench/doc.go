@@ -38,6 +38,8 @@
 //
 // One pod's start waits for three round trips. A burst saturates the CPUs, so the round trip has no visible effect on it.
 //
+// The typical pod waits for eight round trips, and for one more if its init container runs for more than 5 s.
+//
 // # Concurrency
 //
 // One target works at a time. Pods of a burst are created by one goroutine each, and one goroutine watches them.

@@ -12,6 +12,9 @@
 // A policy is one YAML document. An unknown or repeated key (also in another case, such as readOnly and readonly), an unknown capability or
 // an invalid value is an error, which names the first 20 problems.
 //
+// The file is read at startup. With ssh://, the node process starts the host process, and with unix://, it enforces the policy itself. On
+// those links, a change therefore takes effect when the node process restarts.
+//
 // # What every policy denies
 //
 //   - Checkpoints, CRI mount options and containerd.io/ labels.
@@ -76,6 +79,8 @@
 // Removing network.installCNI does not uninstall the pod network. Captured CIDRs, host routes and NodePorts are kernel state, so a stricter
 // policy removes them only when a node or the offline engine next configures the host. The NetworkPolicy filter needs no field, because it
 // only restricts pods.
+//
+// Pods reach the kubelet API at status.hostIP only if network.capturedCIDRs contains that address.
 //
 // # Concurrency
 //

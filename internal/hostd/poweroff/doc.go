@@ -18,6 +18,9 @@
 // reverse order, so it signals that child first, and leaves those units alone until the child has exited. The child never outlives the
 // host process, so nothing is installed, and a restart of the service does not involve this package.
 //
+// Neither this package nor the graceful shutdown delays "systemctl poweroff --force", which bypasses logind and stops no units.
+// A cloud may also cut the power after its own time limit.
+//
 // # Stored format
 //
 // pods/UID/interrupted.json, of version 1, lists the containers that were running when the last shutdown began. None of them counts as

@@ -17,6 +17,12 @@
 //     --block-metadata and --site-cidr if they are set. "tombolo host install" adds its offline flags and --scratch-dir. A repeated
 //     command keeps the owner's earlier opt-ins and --config (docs/host-upgrades.md). TOMBOLO_ALLOW_UPGRADES_SET_BY is "owner" or "profile".
 //
+// joined.env overrides /etc/tombolo/environment, and both override a config file. To let a config file decide a setting such as
+// allowUpgrades, the owner repeats the installation with --config and without the flag.
+//
+// For host upgrades, the binary's directory must be writable, and have room for two more copies of the binary. Several host processes on
+// one machine each need their own binary.
+//
 // --leave-on-shutdown adds these:
 //
 //   - /etc/systemd/system/tombolo-pool.service runs "tombolo host leave" at a power-off, before tombolo-host and containerd stop, and

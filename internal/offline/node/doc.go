@@ -16,6 +16,10 @@
 // to static pods do not reach the host until then. A node process that is restarted without --offline takes the pods back at once, and the
 // host discards its checkpoint and the statuses that it recorded.
 //
+// Until that hand-back, the pods' traffic with the cluster passes, but they use only a Service's backends on their own host or in their
+// site network, if it has any there. The node meanwhile calls the host about four times a second. If the API server fails during the
+// hand-back, the node does not serve its host until the API server returns.
+//
 // If the host cannot write the checkpoint, the Node gets the event OfflineOperationFailed, the previous entries remain, and the node
 // retries every 10 s.
 //

@@ -10,4 +10,7 @@
 //
 // In the baseline, the same pod bypasses Tombolo across the same WAN. It sends its queries to a relay in front of the same CoreDNS, and
 // its request to a server at the cluster's end of the WAN. The two kinds of samples alternate. The target is half of the baseline's median.
+//
+// Tombolo's lookup takes one round trip instead of four. The connection and the request take one each on both sides, so the ratio
+// approaches 0.5 as the delay grows.
 package main

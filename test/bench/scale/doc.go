@@ -29,6 +29,17 @@
 // Service has 20 endpoints, and nine of ten are headless. Bytes are counted in both directions. The means include the periodic work that
 // falls into the measurement, such as polls and garbage collections.
 //
+// # What grows with a pool
+//
+//   - Simultaneous joins load the control plane, so "tombolo host join" may need a longer --timeout.
+//   - Each node pod watches all EndpointSlices, so the total CPU grows with hosts times endpoint changes. Hosts whose pods need no Services
+//     avoid that with "cluster.network: off".
+//   - Each node pod watches the Leases of its pool and those that record pod CIDRs. The API server checks every Node heartbeat against the
+//     latter watches, and sends each change of a slot to all node pods.
+//   - In a pool that has only a node port and no endpoint, each node pod watches the ordinary Nodes.
+//   - A new Node, or a replaced node pod, makes each node pod recompute its Services.
+//   - In a cluster whose Nodes have no pod CIDRs, each of its pods is a route on each host.
+//
 // # A large cluster
 //
 // -cluster-pods takes a list of pod counts. Each count runs in a new cluster whose Nodes have pod CIDRs, and in one whose Nodes have none.

@@ -31,6 +31,12 @@
 //
 // -tombolo, -output, -plot and -input are as for command datapath.
 //
+// # Reading the results
+//
+// The comparison of packets with the flows of 0.11 is over reverse://. Each value is the median of five runs, except for 0.11 on "fast". A
+// single transfer of packets uses two lanes, which explains its gain with CUBIC. BBR does not raise Tombolo's request rate: that ratio is
+// higher because plain TCP's rate is lower with BBR.
+//
 // # Targets
 //
 // The targets are at least 0.7 times plain TCP's rate (0.8 on "fast") and 0.6 times its requests per second, at most twice its median
