@@ -290,7 +290,7 @@ var annotationRules = []rule{
 	{
 		path:    "tombolo.dev/pull-before-stop",
 		verdict: supported,
-		note:    "if true, [a release stops the pod](pull-before-stop.md) only once the new images are on the host",
+		note:    "if true, [a rollout stops the pod](pull-before-stop.md) only once the new images are on the host",
 	},
 }
 
