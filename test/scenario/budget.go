@@ -90,14 +90,16 @@ func (p *podFacts) longestGrace() time.Duration {
 }
 
 // missedForce reports whether a node may take the pod's forced deletion for one during an outage: the link was down when the node learned
-// of it, or the node is a later process.
+// of it, or the node is a process that became operational only afterwards.
 func (g *Guard) missedForce(p *podFacts, now time.Duration) bool {
 	i := slices.IndexFunc(p.deletions, func(a deletion) bool { return a.grace == 0 })
 	if i < 0 {
 		return false
 	}
 	at := p.deletions[i].at
-	return g.disconnections.lost(at, min(g.deletionKnownBy(p, i), now)) || g.outages[sideNode].lost(at, now)
+	wasStarting := func(restart span) bool { return restart.to <= at && at < g.startedBy(restart.to) }
+	isLater := g.outages[sideNode].lost(at, now) || slices.ContainsFunc(g.outages[sideNode].spans, wasStarting)
+	return isLater || g.disconnections.lost(at, min(g.deletionKnownBy(p, i), now))
 }
 
 // maxGrace returns the longest grace period that a node may assume: that of the spec, until the node can know of a deletion.
