@@ -75,9 +75,11 @@ func TestLeaveAndUninstallAskAtATerminalBeforeTheyDestroyData(t *testing.T) {
 func TestLeaveAsksAtATerminalIfTheLossesAreUnknown(t *testing.T) {
 	c := newCommandPool(t, 1)
 	var broken atomic.Bool
+	c.api.Lock() // the pool already uses the client
 	c.api.PrependReactor("list", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
 		return broken.Load(), nil, errors.New("etcd is down")
 	})
+	c.api.Unlock()
 	invitation, _ := c.token()
 	m, keyboard := c.joinWithPod(invitation), c.attachTerminal()
 	refuse := func(cause string, flags ...string) {
