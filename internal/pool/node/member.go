@@ -215,7 +215,7 @@ func (m *Member) load(ctx context.Context) error {
 // runSlot serves one claim after another.
 func (m *Member) runSlot(ctx context.Context) error {
 	// The slot cannot be claimed until it has an address.
-	m.slot.recreated.Store(false)
+	m.slot.wiped.Store(false)
 	if !m.retry(ctx, "inspect the Node of a free slot", m.repairer.inspectFreeSlot) {
 		return nil
 	}
@@ -226,7 +226,7 @@ func (m *Member) runSlot(ctx context.Context) error {
 	m.o.Logger.Info("Accepting hosts", "pool", m.o.Pool, "node", m.node.name, "address", m.o.Listener.Addr().String())
 	for ctx.Err() == nil {
 		claim := m.slot.claim()
-		if claim == nil && m.slot.recreated.Swap(false) {
+		if claim == nil && m.slot.wiped.Swap(false) {
 			m.retry(ctx, "inspect the Node of a free slot", m.repairer.inspectFreeSlot)
 			continue
 		}

@@ -119,6 +119,19 @@ func TestSlotWithPodsIsReservedForItsHost(t *testing.T) {
 	p.requireBack(host)
 }
 
+func TestRunningPodReservesAFreeSlotWhoseNodeARestoreBringsBack(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	p.must(p.members[0].slot.refresh(t.Context()))
+	p.must(p.api.Tracker().Add(registeredNode(0)))
+	p.must(p.api.Tracker().Add(podOn("burst-0", "db")))
+	restored := p.lease(0)
+	restored.Annotations = nil
+	_, err := p.api.CoordinationV1().Leases("ns").Update(t.Context(), restored, metav1.UpdateOptions{})
+	p.must(err)
+	p.eventually("the slot is reserved", func() bool { return p.slot(0).Phase() == store.PhaseLost })
+	p.requireRefused(p.request(), "full")
+}
+
 func TestFreeingAReservedSlotRevokesItsHost(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	host := p.withPod()

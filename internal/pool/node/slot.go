@@ -33,8 +33,8 @@ type slotState struct {
 	changed chan struct{}
 	// published is true once the slot may be claimed.
 	published atomic.Bool
-	// recreated is true from the creation of a missing Lease until the slot's Node is inspected. That Lease may have had a claim.
-	recreated atomic.Bool
+	// wiped is true from when the Lease is found missing or blank until the slot's Node is inspected. The slot may have had a claim.
+	wiped atomic.Bool
 	// report is nil until this process has polled for the host.
 	report atomic.Pointer[store.Report]
 	// acceptor is nil until the pod accepts connections.
@@ -81,7 +81,7 @@ func (s *slotState) ensureLease(ctx context.Context) error {
 		return err
 	}
 	s.o.Logger.Info("Created the slot's missing Lease", "node", s.node.name)
-	s.recreated.Store(true)
+	s.wiped.Store(true)
 	wakeup.Send(s.changed)
 	return nil
 }
@@ -100,7 +100,9 @@ func (s *slotState) refreshWith(ctx context.Context, change func(*store.Slot) bo
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
 	var now store.Slot
+	var wasBlank bool
 	update := func(slot *store.Slot) bool {
+		wasBlank = slot.Address == ""
 		reconciled, changed := s.reconcile(slot), change(slot)
 		now = slot.WithoutLease()
 		return reconciled || changed
@@ -117,6 +119,11 @@ func (s *slotState) refreshWith(ctx context.Context, change func(*store.Slot) bo
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if now.Volume != s.last.Volume {
+		wakeup.Send(s.changed)
+	}
+	// A restore of etcd can bring back a Node together with a Lease that no pod had inspected yet.
+	if wasBlank && s.last.Address != "" && now.Claim == nil {
+		s.wiped.Store(true)
 		wakeup.Send(s.changed)
 	}
 	s.last = now
