@@ -140,7 +140,7 @@ func (c *Cloud[M]) create(ctx context.Context, name, userData string) (refused b
 		c.options.ReportViolation(fmt.Sprintf("the autoscaler creates %s in addition to %d machines", name, len(c.instances)))
 	}
 	invitation := invitationInUserData.FindStringSubmatch(userData)
-	if invitation == nil || !strings.HasPrefix(userData, "Content-Type: text/cloud-config-archive\n") {
+	if invitation == nil || !cloudInitArchive.MatchString(userData) {
 		c.options.ReportViolation(fmt.Sprintf("the user data of %s is not for cloud-init, or lacks a join line", name))
 		return false
 	}
