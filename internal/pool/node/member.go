@@ -303,5 +303,6 @@ func (m *Member) clearSlot(ctx context.Context, claim *store.Claim) error {
 	m.o.Logger.Info("Freed the slot", "node", m.node.name, "hostname", claim.Hostname, "reason", reason)
 	// From here on the slot can be claimed again, so a failed read must not repeat the removal.
 	m.retry(ctx, "read the slot", m.slot.refresh)
+	m.retry(ctx, "inspect the Node of a freed slot", m.repairer.inspectFreedSlot)
 	return nil
 }

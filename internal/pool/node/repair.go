@@ -249,6 +249,16 @@ func (r *repairer) inspectFreeSlot(ctx context.Context) error {
 	})
 }
 
+// inspectFreedSlot handles a Node that a restore of etcd has brought back while its slot was being freed. Pods without a Node are no sign of
+// a restore here, because a controller recreates a pod whose template has a nodeName at once.
+func (r *repairer) inspectFreedSlot(ctx context.Context) error {
+	existing, err := r.node.get(ctx)
+	if err != nil || existing == nil {
+		return err
+	}
+	return r.inspectFreeSlot(ctx)
+}
+
 // isFromBackup reports whether an administrator has created the Node for a host that is to return, as docs/backup.md describes. A node
 // process always reports a capacity.
 func isFromBackup(existing *v1.Node) bool { return len(existing.Status.Capacity) == 0 }

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -130,6 +131,37 @@ func TestRunningPodReservesAFreeSlotWhoseNodeARestoreBringsBack(t *testing.T) {
 	p.must(err)
 	p.eventually("the slot is reserved", func() bool { return p.slot(0).Phase() == store.PhaseLost })
 	p.requireRefused(p.request(), "full")
+}
+
+// addWhileFreeing revokes slot 0, and adds objects between the deletion of its Node and the clearing of its claim.
+func (p *testPool) addWhileFreeing(objects ...runtime.Object) {
+	var add sync.Once
+	p.intercept("list", "persistentvolumes", func(clienttesting.Action) (handled bool, _ runtime.Object, err error) {
+		add.Do(func() {
+			for _, object := range objects {
+				err = errors.Join(err, p.api.Tracker().Add(object))
+			}
+		})
+		return err != nil, nil, err
+	})
+	p.must(p.store.Free(p.t.Context(), 0, p.slot(0).Claim.ID, store.ReasonRevoked))
+}
+
+func TestNodeThatARestoreBringsBackWhileItsSlotIsFreedIsNotInherited(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	p.withPod()
+	p.addWhileFreeing(registeredNode(0), podOn("burst-0", "db"))
+	p.eventually("the slot is reserved", func() bool { return p.slot(0).Phase() == store.PhaseLost })
+	p.requireRefused(p.request(), "full")
+}
+
+func TestPodThatIsRecreatedWhileItsSlotIsFreedDoesNotReserveIt(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	p.withPod()
+	p.addWhileFreeing(podOn("burst-0", "db"))
+	p.eventually("the slot is free", func() bool { return p.slot(0).Claim == nil })
+	p.polls(2) // the first read may still be part of freeing the slot
+	p.requireJoinAs("burst-0")
 }
 
 func TestFreeingAReservedSlotRevokesItsHost(t *testing.T) {
