@@ -6,13 +6,9 @@ package main
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
-
-	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/soak/journal"
@@ -53,21 +49,10 @@ func (r *run) observeReleasedProcesses(ctx context.Context) {
 	if h := r.hazards.snapshot(); !h.rolledForward || !h.released.to.IsZero() {
 		return
 	}
-	if r.edgeNodePodsAreCurrent(ctx) && r.releaseSettled(ctx) == nil && r.edgeNodesSettled(ctx) == nil {
+	if r.releaseSettled(ctx) == nil && r.edgeNodesSettled(ctx) == nil {
 		r.hazards.update(func(h *hazards) { h.released.to = time.Now() })
 		r.report.logf("all processes are of the working tree again")
 	}
-}
-
-func (r *run) edgeNodePodsAreCurrent(ctx context.Context) bool {
-	isCurrent := func(c v1.Container) bool { return c.Image == r.release.current.image().Names[0] }
-	for slot := range poolSize {
-		pod, err := r.client.CoreV1().Pods(releaseNamespace).Get(ctx, fmt.Sprint(objectName(edgePool), "-", slot), metav1.GetOptions{})
-		if err != nil || !slices.ContainsFunc(pod.Spec.Containers, isCurrent) {
-			return false
-		}
-	}
-	return true
 }
 
 // checkConnections checks the connections that were opened since begin. It must precede the deletion of their servers.

@@ -45,6 +45,12 @@ func (r *run) releaseSettled(ctx context.Context) error {
 			err = errors.Join(err, fmt.Errorf("pod %s is not ready at the installed version", pod.Name))
 		}
 	}
+	for slot := range poolSize {
+		name := fmt.Sprint(objectName(edgePool), "-", slot)
+		if !slices.ContainsFunc(pods.Items, func(pod v1.Pod) bool { return pod.Name == name }) {
+			err = errors.Join(err, fmt.Errorf("pod %s does not exist", name))
+		}
+	}
 	return err
 }
 
