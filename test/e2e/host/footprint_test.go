@@ -40,6 +40,8 @@ func TestFootprintOnTheHost(t *testing.T) {
 			t.Parallel()
 			f := testnet.CreateIsolatedHost(t, framework.OnSharedNode(t), framework.UniqueName(t), func(node *framework.Node) {
 				node.Bare = true
+				// The budget applies to the default collector, but the host inherits the tests' environment, in which CI raises GOGC.
+				node.HostEnv = append(node.HostEnv, "GOGC=100")
 				if link == "ssh" {
 					node.SSHUser = testbed.SSHUser
 				}
