@@ -99,7 +99,8 @@ func testReusedAddress(h fullProfileHost) {
 	f := testnet.CreateIsolatedHost(h.T, h.worker, "small", func(node *framework.Node) { node.Bare = true })
 	f.Kubectl("create", "clusterrole", "policies", "--verb=list,watch", "--resource=pods,namespaces,networkpolicies.networking.k8s.io")
 	f.Kubectl("create", "clusterrolebinding", "policies", "--clusterrole=policies", "--serviceaccount="+f.AccountNamespace+":"+f.ServiceAccount)
-	testnet.RunNode(f, "--network-policy", "--pod-cidr=10.251.255.0/29")
+	// The label keeps away the gateway, which would take one of the five places.
+	testnet.RunNode(f, "--network-policy", "--pod-cidr=10.251.255.0/29", "--node-labels=tombolo.dev/virtual-node=true")
 	first := f.AwaitPodReady(f.CreatePod(testnet.BackendPod(f, "first")))
 	script := fmt.Sprintf("exec %s datagrams %s >/marks/sender", testnet.Netprobe, testnet.Address(first.Status.PodIP, testnet.BackendPort))
 	f.CreatePod(f.NewPod("sender", script, framework.TolerateAllTaints))
