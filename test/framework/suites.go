@@ -36,7 +36,7 @@ func Suites() []Suite {
 	helm := func(more ...*Artifact) []*Artifact { return basic(append(more, TomboloImage, NetprobeBinary)...) }
 	last := releases[LastRelease]
 	return []Suite{
-		{Name: "load", Parallel: 1, Alone: true, Artifacts: helm()},
+		{Name: "load", Parallel: 1, Alone: true, Artifacts: helm(NextTomboloImage)},
 		{Name: "failover", Parallel: 6, Alone: true, Artifacts: helm(kubectlPlugin)},
 		{Name: "brokenhost", Parallel: 3, Alone: true, Artifacts: helm(kubectlPlugin, last, releases["0.8"])},
 		{Name: "release", Parallel: 4, Alone: true, Artifacts: helm(kubectlPlugin, last)},
@@ -48,7 +48,7 @@ func Suites() []Suite {
 		{Name: "plugins", Parallel: 5, Artifacts: basic(pluginImages)},
 		{Name: "pool", Parallel: 6, Artifacts: helm(kubectlPlugin)},
 		{Name: "install", Parallel: 6, Artifacts: helm(kubectlPlugin)},
-		{Name: "network", Parallel: 5, Artifacts: helm(kubectlPlugin, SockprobeBinary, NextTomboloImage)},
+		{Name: "network", Parallel: 5, Artifacts: helm(kubectlPlugin, SockprobeBinary)},
 		{Name: "link", Parallel: 6, Artifacts: helm(ExampleBinary)},
 		{Name: "host", Parallel: 6, Artifacts: basic(TomboloImage, NextTomboloImage, kubectlPlugin, last, releases["0.10"])},
 		{Name: "upgrade", Parallel: 5, Artifacts: helm(kubectlPlugin, pluginImages, last, releases["0.8"])},
