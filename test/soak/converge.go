@@ -39,16 +39,17 @@ func (r *run) releaseSettled(ctx context.Context) error {
 		return err
 	}
 	image := r.release.installed().image().Names[0]
+	isInstalled := func(c v1.Container) bool { return c.Image == image }
 	for _, pod := range pods.Items {
-		containers := slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers)
-		if !isReady(&pod) || !slices.ContainsFunc(containers, func(c v1.Container) bool { return c.Image == image }) {
+		if !isReady(&pod) || !slices.ContainsFunc(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), isInstalled) {
 			err = errors.Join(err, fmt.Errorf("pod %s is not ready at the installed version", pod.Name))
 		}
 	}
 	for slot := range poolSize {
 		name := fmt.Sprint(objectName(edgePool), "-", slot)
-		if !slices.ContainsFunc(pods.Items, func(pod v1.Pod) bool { return pod.Name == name }) {
-			err = errors.Join(err, fmt.Errorf("pod %s does not exist", name))
+		runsSlot := func(pod v1.Pod) bool { return pod.Name == name && slices.ContainsFunc(pod.Spec.Containers, isInstalled) }
+		if !slices.ContainsFunc(pods.Items, runsSlot) {
+			err = errors.Join(err, fmt.Errorf("no pod %s runs the installed version", name))
 		}
 	}
 	return err
