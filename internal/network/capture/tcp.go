@@ -110,9 +110,12 @@ func (s heldSYN) drop()   { _ = s.queue.SetVerdict(s.id, nfqueue.NfDrop) }
 // fail refuses a SYN only if the error is the destination's answer. After an interruption, the retransmission may find the link restored,
 // a local backend or another endpoint.
 func (p *Proxy) fail(s heldSYN, target tunnel.Target, err error) {
-	switch reason, _ := errors.AsType[tunnel.AbortError](err); networkpb.Reason(reason) {
-	case networkpb.Reason_REASON_PACKETS: // the last hop has sent it
+	reason, _ := errors.AsType[tunnel.AbortError](err)
+	if networkpb.Reason(reason) == networkpb.Reason_REASON_PACKETS || p.isAnswered(s, target) { // the last hop has sent it
 		s.drop()
+		return
+	}
+	switch networkpb.Reason(reason) {
 	case networkpb.Reason_REASON_LINK_DOWN, networkpb.Reason_REASON_TIMEOUT, networkpb.Reason_REASON_UNSPECIFIED: // the last is a process that exits
 		if p.opts.Dropping != nil && isSYN(s.first) {
 			p.opts.Dropping(target)
@@ -127,6 +130,12 @@ func (p *Proxy) fail(s heldSYN, target tunnel.Target, err error) {
 	default:
 		s.refuse()
 	}
+}
+
+// isAnswered reports whether the reply to a SYN has arrived as a packet. That reply can overtake both the end of the flow and a
+// retransmission in the queue.
+func (p *Proxy) isAnswered(s heldSYN, target tunnel.Target) bool {
+	return p.opts.Offer != nil && p.opts.Offer(target, s.first).IsAnswered()
 }
 
 // hold opens a flow for a SYN. It does not block.
@@ -163,10 +172,6 @@ func (p *Proxy) hold(syn heldSYN, packet []byte) {
 			err = p.relay(syn, flow, pending)
 		}
 		for p.mayRetry(err, retryUntil) && backoff.Sleep(p.ctx, retryPeriod) {
-			if flow != nil && flow.PacketOffer().IsAnswered() { // another offer would replace the established connection
-				err = tunnel.AbortError(networkpb.Reason_REASON_PACKETS)
-				break
-			}
 			if flow, err = p.open(target, syn.first); err == nil {
 				err = p.relay(syn, flow, pending)
 			}

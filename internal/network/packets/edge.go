@@ -126,26 +126,31 @@ func (d *Edge) Offer(t tunnel.Target, first tunnel.FirstPacket) *tunnel.PacketOf
 		return d.offerResumed(c)
 	}
 	offer := &tunnel.PacketOffer{FirstPacket: first, Translates: d.opts.Adopt != nil}
+	var syn *synID
+	if c.isTCP() {
+		syn = &synID{c, sequenceOf(first.Header)}
+		offer.Answered = func() bool { return d.isAnswered(syn) }
+	}
 	var clientPort uint16
 	if source, renumbered := d.renumber(c); renumbered {
 		clientPort = c.Source.Port()
 		c.Source, offer.Source = source, source
 	}
 	offer.Bind = func(next *tunnel.Session) func(networkpb.Reason) {
-		e := d.open(c, clientPort, offered, next)
-		if e == nil {
+		e := &entry{Connection: c, clientPort: clientPort, phase: offered, syn: syn}
+		if !d.open(e, next) {
 			return nil
 		}
-		offer.Answered = func() bool { return d.isAnswered(e) }
 		return func(reason networkpb.Reason) { d.unpin(e, reason) }
 	}
 	return offer
 }
 
-func (d *Edge) isAnswered(e *entry) bool {
+func (d *Edge) isAnswered(syn *synID) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return e.answered || e.successor != nil && e.successor.answered
+	e := d.table.offeredWith(syn)
+	return e != nil && e.isOpen()
 }
 
 // renumber returns another source for a TCP connection whose addresses and ports are taken, as the kernel's NAT would. A client may use one
@@ -175,8 +180,8 @@ func (d *Edge) isTaken(c Connection, clientPort uint16) bool {
 
 func (d *Edge) offerResumed(c Connection) *tunnel.PacketOffer {
 	return &tunnel.PacketOffer{Resumed: c.Destination, Bind: func(next *tunnel.Session) func(networkpb.Reason) {
-		e := d.open(c, 0, resuming, next)
-		if e == nil {
+		e := &entry{Connection: c, phase: resuming}
+		if !d.open(e, next) {
 			return nil
 		}
 		return func(reason networkpb.Reason) {
@@ -188,19 +193,23 @@ func (d *Edge) offerResumed(c Connection) *tunnel.PacketOffer {
 	}}
 }
 
-// open returns a new entry of a connection from the device. It returns nil if there is no room, or if its addresses and ports are taken.
-func (d *Edge) open(c Connection, clientPort uint16, initial phase, next *tunnel.Session) *entry {
-	e := &entry{Connection: c, frontend: c.Destination, clientPort: clientPort, up: d.device, group: d.opts.Group(c), phase: initial, pinned: true}
+// open completes and enters a connection from the device. It returns false if there is no room, if its addresses and ports are taken, or if
+// its SYN has been answered.
+func (d *Edge) open(e *entry, next *tunnel.Session) bool {
+	e.frontend, e.up, e.group, e.pinned = e.Destination, d.device, d.opts.Group(e.Connection), true
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.isTaken(c, clientPort) {
-		return nil
+	if earlier := d.table.offeredWith(e.syn); earlier != nil {
+		if earlier.isOpen() { // a second Adopt would reset the client's connection
+			return false
+		}
+		d.table.remove(earlier)
+	}
+	if d.isTaken(e.Connection, e.clientPort) {
+		return false
 	}
 	e.down = d.portOf(next)
-	if !d.replace(e) {
-		return nil
-	}
-	return e
+	return d.replace(e)
 }
 
 // Connect serves an authorized flow as packets if it can, and otherwise like ports.Connect. Two UDP sessions of one socket can lead to the
@@ -314,8 +323,9 @@ func (d *Edge) sendKnown(p *packet) bool {
 		d.mu.Unlock()
 		return false
 	case p.isSYN():
-		// A retransmission can cross the reply. Any other SYN is from a new connection that has the same port.
-		crossed := !isReply && e.unconfirmed && !e.isClosed()
+		// A retransmission can cross the reply, and another CPU can deliver the client's ACK before it. Any other SYN is from a new
+		// connection that has the same port.
+		crossed := !isReply && e.syn != nil && e.syn.sequence == sequenceOf(p.ip()[p.transport:]) && !e.isClosed()
 		if !crossed {
 			d.table.remove(e)
 		}
@@ -354,7 +364,7 @@ func (d *Edge) fromTunnel(from *port, message []byte, out *outbox) {
 	}
 	isFirst := e.phase == offered
 	if isFirst {
-		e.phase, e.unconfirmed = forwarding, e.isTCP()
+		e.phase = forwarding
 	}
 	d.table.track(e, &p, isReply)
 	d.mu.Unlock()
@@ -387,8 +397,7 @@ func (d *Edge) handleNotice(from *port, message []byte) {
 		e := d.table.entries[Connection{Protocol: c.Protocol, Source: c.Source, Destination: frontend}]
 		if e != nil && e.down == from && e.phase == offered && d.opts.Adopt != nil {
 			d.table.remove(e)
-			e.successor = &entry{Connection: c, frontend: frontend, clientPort: e.clientPort, up: e.up, down: e.down, group: e.group, phase: offered}
-			d.replace(e.successor)
+			d.replace(&entry{Connection: c, frontend: frontend, clientPort: e.clientPort, up: e.up, down: e.down, group: e.group, phase: offered, syn: e.syn})
 		}
 	}
 }

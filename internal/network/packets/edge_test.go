@@ -4,6 +4,7 @@
 package packets
 
 import (
+	"errors"
 	"net/netip"
 	"testing"
 
@@ -47,21 +48,93 @@ func TestSYNEndsTheEntryOfAnEarlierConnection(t *testing.T) {
 	}
 }
 
-func TestOfferIsAnsweredByTheEndpointThatTheNextHopSelects(t *testing.T) {
-	d := NewEdge(EdgeOptions{Group: func(Connection) string { return "" }, Adopt: func(Tracked) error { return nil }})
-	session := tunnel.NewSession(nil, tunnel.Options{Limits: tunnel.PeerLimits, Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{}})
-	service := netip.MustParseAddrPort("10.96.0.7:80")
-	syn := tunnel.FirstPacket{Header: make([]byte, tcpFlags+1)}
-	syn.Header[tcpFlags] = tcpSYN
-	offer := d.Offer(tunnel.Target{Protocol: networkpb.Protocol_PROTOCOL_TCP, Source: tcp4.Source, Destination: service}, syn)
-	offer.Bind(session)
-	d.handleNotice(d.portOf(session), notice(kindEndpoint, tcp4, service))
-	if offer.IsAnswered() {
-		t.Fatal("the offer is answered before any reply")
+// opener is the edge of a host whose pod dials frontend, which leads to the destination of tcp4.
+type opener struct {
+	*Edge
+	session   *tunnel.Session
+	frontend  netip.AddrPort
+	adoptions int
+}
+
+type discardingDevice struct{ Device }
+
+func (discardingDevice) Write(_, _ []byte) {}
+
+func newOpener(frontend netip.AddrPort) *opener {
+	o := &opener{frontend: frontend}
+	o.Edge = NewEdge(EdgeOptions{Device: discardingDevice{}, Group: func(Connection) string { return "" }, Adopt: func(Tracked) error {
+		o.adoptions++
+		return nil
+	}})
+	o.session = tunnel.NewSession(nil, tunnel.Options{Limits: tunnel.PeerLimits, Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{}})
+	return o
+}
+
+// offer opens the flow of a SYN.
+func (o *opener) offer(sequence byte) error {
+	syn := tunnel.FirstPacket{Header: tcpHeader(tcpSYN)}
+	syn.Header[tcpSequence] = sequence
+	target := tunnel.Target{Protocol: networkpb.Protocol_PROTOCOL_TCP, Source: tcp4.Source, Destination: o.frontend}
+	target.Packets = o.Offer(target, syn)
+	_, err := o.session.Open(target)
+	return err
+}
+
+// reply delivers what a node sends for a packet of the endpoint, until the client has confirmed the connection.
+func (o *opener) reply(flags byte) {
+	if o.frontend != tcp4.Destination {
+		o.handleNotice(o.portOf(o.session), notice(kindEndpoint, tcp4, o.frontend))
 	}
-	reply, _ := parse(message(tcp4.reversed(), tcpSYN|tcpACK, nil))
-	d.table.track(d.table.entries[tcp4], &reply, true)
-	if !offer.IsAnswered() {
-		t.Error("the offer is not answered after the endpoint's reply")
+	o.fromTunnel(o.portOf(o.session), message(tcp4.reversed(), flags, nil), &outbox{})
+}
+
+// A stalled process can read the reply before it reads a retransmission from the kernel's queue.
+func TestLateRetransmissionOfASYNLeavesItsConnection(t *testing.T) {
+	for _, frontend := range []netip.AddrPort{tcp4.Destination, netip.MustParseAddrPort("10.96.0.7:80")} {
+		o := newOpener(frontend)
+		if err := errors.Join(o.offer(1), o.offer(1)); err != nil {
+			t.Fatalf("%s: a SYN without a reply was not offered: %v", frontend, err)
+		}
+		o.reply(tcpSYN | tcpACK)
+		if err := o.offer(1); tunnel.ReasonOf(err) != networkpb.Reason_REASON_PACKETS {
+			t.Errorf("%s: the late retransmission got %v", frontend, err)
+		}
+		o.reply(tcpACK)
+		if o.adoptions != 1 {
+			t.Errorf("%s: the connection got %d conntrack entries", frontend, o.adoptions)
+		}
+		if err := o.offer(2); err != nil {
+			t.Errorf("%s: another connection from the same port was not offered: %v", frontend, err)
+		}
+		o.reply(tcpRST | tcpACK)
+		if err := o.offer(2); err != nil {
+			t.Errorf("%s: a refused SYN was not offered again: %v", frontend, err)
+		}
+		if len(o.table.bySYN) > len(o.table.entries) {
+			t.Errorf("%s: the table has %d SYNs for %d entries", frontend, len(o.table.bySYN), len(o.table.entries))
+		}
+	}
+}
+
+func TestSYNBehindTheClientsACKLeavesItsConnection(t *testing.T) {
+	o := newOpener(tcp4.Destination)
+	if err := o.offer(0); err != nil {
+		t.Fatal(err)
+	}
+	o.reply(tcpSYN | tcpACK)
+	send := func(flags, sequence byte) {
+		header := tcpHeader(flags)
+		header[tcpSequence] = sequence
+		p, _ := build(tcp4, 0, header, nil)
+		o.fromDevice(make([]byte, offloadBytes), p.ip())
+	}
+	send(tcpACK, 0)
+	send(tcpSYN, 0)
+	if o.Connections() != 1 {
+		t.Error("the retransmission has ended the connection")
+	}
+	send(tcpSYN, 1)
+	if o.Connections() != 0 {
+		t.Error("the SYN of another connection has left the entry")
 	}
 }

@@ -17,7 +17,7 @@ const (
 
 	ipv4Length, ipv4ID, ipv4Fragment, ipv4Protocol, ipv4Checksum, ipv4Source = 2, 4, 6, 9, 10, 12
 	ipv6Length, ipv6Protocol, ipv6Source                                     = 4, 6, 8
-	tcpOffset, tcpFlags, tcpChecksum                                         = 12, 13, 16
+	tcpSequence, tcpOffset, tcpFlags, tcpChecksum                            = 4, 12, 13, 16
 	udpLength, udpChecksum                                                   = 4, 6
 	icmpChecksum, icmpMTU                                                    = 2, 4
 )
@@ -53,6 +53,8 @@ func (p *packet) ip() []byte    { return p.message[headerBytes:] }
 func (p *packet) partial() bool { return p.message[1]&flagPartial != 0 }
 func (p *packet) segment() int  { return int(binary.BigEndian.Uint16(p.message[2:])) }
 func (p *packet) isSYN() bool   { return p.flags&(tcpSYN|tcpACK) == tcpSYN }
+
+func sequenceOf(tcpHeader []byte) uint32 { return binary.BigEndian.Uint32(tcpHeader[tcpSequence:]) }
 
 // checksumAt returns the position of the checksum in the header of TCP or UDP.
 func (p *packet) checksumAt() int {

@@ -98,7 +98,7 @@ func (c *core) Connections() (count int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, e := range c.table.entries {
-		if e.phase == forwarding && e.answered && !e.isClosed() {
+		if e.phase == forwarding && e.isOpen() {
 			count++
 		}
 	}

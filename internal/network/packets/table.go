@@ -43,6 +43,12 @@ const (
 	orphaned
 )
 
+// synID is the same for a SYN and its retransmissions. Its Connection has the addresses and ports before NAT.
+type synID struct {
+	Connection
+	sequence uint32
+}
+
 // entry is a connection in a table.
 type entry struct {
 	// Connection leads from the client to the endpoint. frontend is the destination that the client has dialed.
@@ -60,17 +66,20 @@ type entry struct {
 	phase phase
 	// answered is set by the first reply. pinned keeps the entry while the flow with its offer is open.
 	answered, pinned bool
-	// unconfirmed is set until a packet of the client shows that it has the first reply. A node sets it only if it has selected the
-	// endpoint, and an opener only for TCP.
+	// unconfirmed is set until a packet of the client shows that it has the first reply. Only a node that has selected the endpoint
+	// sets it.
 	unconfirmed             bool
 	finUp, finDown, isReset bool
 	// refusals counts the refused attempts since the loss of the next hop.
 	refusals int
-	// successor has replaced an offered entry, because the next hop has selected an endpoint.
-	successor *entry
+	// syn is nil unless this edge has offered the connection's SYN.
+	syn *synID
 }
 
 func (e *entry) isClosed() bool { return e.isReset || e.finUp && e.finDown }
+
+// isOpen reports whether a connection has had a reply, and has not ended.
+func (e *entry) isOpen() bool { return e.answered && !e.isClosed() }
 
 func (e *entry) timeout() time.Duration {
 	switch {
@@ -91,6 +100,7 @@ func (e *entry) timeout() time.Duration {
 // table holds the entries within their quotas. It has no effects, except that it counts each tunnel's connections.
 type table struct {
 	entries  map[Connection]*entry
+	bySYN    map[synID]*entry
 	tcp, udp quota
 	// now advances with each sweep.
 	now    time.Duration
@@ -98,7 +108,7 @@ type table struct {
 }
 
 func newTable() table {
-	return table{entries: map[Connection]*entry{}, tcp: newQuota(maxTCP), udp: newQuota(maxUDP)}
+	return table{entries: map[Connection]*entry{}, bySYN: map[synID]*entry{}, tcp: newQuota(maxTCP), udp: newQuota(maxUDP)}
 }
 
 // find returns the entry of a packet that has arrived at a port, or nil.
@@ -156,9 +166,20 @@ func (t *table) add(e *entry) bool {
 	t.serial++
 	e.order, e.since = 1+t.serial%orders, t.now
 	t.entries[e.Connection] = e
+	if e.syn != nil {
+		t.bySYN[*e.syn] = e
+	}
 	e.up.count(1)
 	e.down.count(1)
 	return true
+}
+
+// offeredWith returns the entry of an earlier transmission of a SYN, or nil. syn may be nil.
+func (t *table) offeredWith(syn *synID) *entry {
+	if syn == nil {
+		return nil
+	}
+	return t.bySYN[*syn]
 }
 
 func (t *table) has(e *entry) bool { return t.entries[e.Connection] == e }
@@ -169,6 +190,9 @@ func (t *table) remove(e *entry) {
 		return
 	}
 	delete(t.entries, e.Connection)
+	if e.syn != nil {
+		delete(t.bySYN, *e.syn)
+	}
 	t.quotaOf(e).release(e.group, e.Source.Addr())
 	e.up.count(-1)
 	e.down.count(-1)

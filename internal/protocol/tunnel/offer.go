@@ -34,11 +34,12 @@ type PacketOffer struct {
 	// Bind is called with the Session before the flow opens, because a reply can arrive at once. It returns the function that gets the
 	// reason with which the flow ends, or nil to withdraw the offer. The peer's offers have no Bind.
 	Bind func(*Session) (ended func(networkpb.Reason))
-	// Answered, if it is set, reports whether a reply has arrived as a packet. That reply can overtake the end of the flow.
+	// Answered, if it is set, reports whether any transmission of the SYN has got its reply as a packet. Bind then returns nil, and no flow
+	// opens.
 	Answered func() bool
 }
 
-// IsAnswered reports whether there is an offer, and whether its connection exists although its flow may have failed.
+// IsAnswered reports whether there is an offer, and whether its SYN has got a reply.
 func (o *PacketOffer) IsAnswered() bool { return o != nil && o.Answered != nil && o.Answered() }
 
 // Resumes reports whether there is an offer, and whether its connection exists already.
@@ -79,9 +80,13 @@ func (f *Flow) Session() *Session { return f.session }
 // openWithOffer is Open for a target with an offer.
 func (s *Session) openWithOffer(t Target) (*Flow, error) {
 	ended := t.Packets.Bind(s)
-	if ended == nil && t.Packets.Resumes() {
+	switch {
+	case ended != nil:
+	case t.Packets.Resumes():
 		return nil, AbortError(networkpb.Reason_REASON_LINK_DOWN)
-	} else if ended == nil {
+	case t.Packets.IsAnswered():
+		return nil, AbortError(networkpb.Reason_REASON_PACKETS)
+	default:
 		t.Packets = nil
 		return s.Open(t)
 	}
