@@ -132,7 +132,7 @@ func (p *Proxy) fail(s heldSYN, target tunnel.Target, err error) {
 	}
 }
 
-// isAnswered reports whether the reply to a SYN has arrived as a packet. That reply can overtake both the end of the flow and a
+// isAnswered reports whether a SYN belongs to an open connection of packets. The reply can overtake both the end of the flow and a
 // retransmission in the queue.
 func (p *Proxy) isAnswered(s heldSYN, target tunnel.Target) bool {
 	return p.opts.Offer != nil && p.opts.Offer(target, s.first).IsAnswered()

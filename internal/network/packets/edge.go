@@ -194,7 +194,7 @@ func (d *Edge) offerResumed(c Connection) *tunnel.PacketOffer {
 }
 
 // open completes and enters a connection from the device. It returns false if there is no room, if its addresses and ports are taken, or if
-// its SYN has been answered.
+// its SYN belongs to an open connection.
 func (d *Edge) open(e *entry, next *tunnel.Session) bool {
 	e.frontend, e.up, e.group, e.pinned = e.Destination, d.device, d.opts.Group(e.Connection), true
 	d.mu.Lock()
@@ -396,8 +396,9 @@ func (d *Edge) handleNotice(from *port, message []byte) {
 	case kindEndpoint:
 		e := d.table.entries[Connection{Protocol: c.Protocol, Source: c.Source, Destination: frontend}]
 		if e != nil && e.down == from && e.phase == offered && d.opts.Adopt != nil {
+			translated := &entry{Connection: c, frontend: frontend, clientPort: e.clientPort, up: e.up, down: e.down, group: e.group, phase: offered, syn: e.syn}
 			d.table.remove(e)
-			d.replace(&entry{Connection: c, frontend: frontend, clientPort: e.clientPort, up: e.up, down: e.down, group: e.group, phase: offered, syn: e.syn})
+			d.replace(translated)
 		}
 	}
 }

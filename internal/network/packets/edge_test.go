@@ -138,3 +138,16 @@ func TestSYNBehindTheClientsACKLeavesItsConnection(t *testing.T) {
 		t.Error("the SYN of another connection has left the entry")
 	}
 }
+
+func TestRebootedClientMayRepeatItsSYN(t *testing.T) {
+	o := newOpener(tcp4.Destination)
+	if err := o.offer(1); err != nil {
+		t.Fatal(err)
+	}
+	o.reply(tcpSYN | tcpACK)
+	o.table.now += synTimeout
+	o.sweep()
+	if err := o.offer(1); err != nil {
+		t.Errorf("the SYN was not offered: %v", err)
+	}
+}

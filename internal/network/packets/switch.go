@@ -85,6 +85,9 @@ func (c *core) sweep() (expired []*entry) {
 	defer c.mu.Unlock()
 	c.table.now += sweepPeriod
 	for _, e := range c.table.entries {
+		if c.table.now-e.addedAt > synTimeout {
+			c.table.forgetSYN(e)
+		}
 		if !e.pinned && c.table.now-e.since > e.timeout() {
 			c.table.remove(e)
 			expired = append(expired, e)

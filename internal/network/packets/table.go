@@ -27,6 +27,9 @@ const (
 	orphanTimeout = 15 * time.Minute
 )
 
+// synTimeout is how long an equal SYN counts as a retransmission. A small device can use the same port and sequence number after each boot.
+const synTimeout = time.Minute
+
 // port is a tunnel, or the device of an edge if session is nil.
 type port struct{ session *tunnel.Session }
 
@@ -72,8 +75,9 @@ type entry struct {
 	finUp, finDown, isReset bool
 	// refusals counts the refused attempts since the loss of the next hop.
 	refusals int
-	// syn is nil unless this edge has offered the connection's SYN.
-	syn *synID
+	// syn is set for synTimeout after addedAt, if this edge has offered the connection's SYN.
+	syn     *synID
+	addedAt time.Duration
 }
 
 func (e *entry) isClosed() bool { return e.isReset || e.finUp && e.finDown }
@@ -164,7 +168,7 @@ func (t *table) add(e *entry) bool {
 	}
 	const orders = 1<<21 - 1 // three bytes on the wire
 	t.serial++
-	e.order, e.since = 1+t.serial%orders, t.now
+	e.order, e.since, e.addedAt = 1+t.serial%orders, t.now, t.now
 	t.entries[e.Connection] = e
 	if e.syn != nil {
 		t.bySYN[*e.syn] = e
@@ -182,6 +186,13 @@ func (t *table) offeredWith(syn *synID) *entry {
 	return t.bySYN[*syn]
 }
 
+func (t *table) forgetSYN(e *entry) {
+	if e.syn != nil {
+		delete(t.bySYN, *e.syn)
+		e.syn = nil
+	}
+}
+
 func (t *table) has(e *entry) bool { return t.entries[e.Connection] == e }
 
 // remove ignores an entry that the table no longer has.
@@ -190,9 +201,7 @@ func (t *table) remove(e *entry) {
 		return
 	}
 	delete(t.entries, e.Connection)
-	if e.syn != nil {
-		delete(t.bySYN, *e.syn)
-	}
+	t.forgetSYN(e)
 	t.quotaOf(e).release(e.group, e.Source.Addr())
 	e.up.count(-1)
 	e.down.count(-1)

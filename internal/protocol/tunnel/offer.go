@@ -34,12 +34,12 @@ type PacketOffer struct {
 	// Bind is called with the Session before the flow opens, because a reply can arrive at once. It returns the function that gets the
 	// reason with which the flow ends, or nil to withdraw the offer. The peer's offers have no Bind.
 	Bind func(*Session) (ended func(networkpb.Reason))
-	// Answered, if it is set, reports whether any transmission of the SYN has got its reply as a packet. Bind then returns nil, and no flow
-	// opens.
+	// Answered, if it is set, reports whether any transmission of the SYN has led to a connection of packets that is still open. Bind then
+	// returns nil, and no flow opens.
 	Answered func() bool
 }
 
-// IsAnswered reports whether there is an offer, and whether its SYN has got a reply.
+// IsAnswered reports whether there is an offer, and whether its SYN belongs to an open connection.
 func (o *PacketOffer) IsAnswered() bool { return o != nil && o.Answered != nil && o.Answered() }
 
 // Resumes reports whether there is an offer, and whether its connection exists already.
