@@ -47,7 +47,9 @@ func (r *run) releaseSettled(ctx context.Context) error {
 	}
 	for slot := range poolSize {
 		name := fmt.Sprint(objectName(edgePool), "-", slot)
-		runsSlot := func(pod v1.Pod) bool { return pod.Name == name && slices.ContainsFunc(pod.Spec.Containers, isInstalled) }
+		runsSlot := func(pod v1.Pod) bool {
+			return pod.Name == name && slices.ContainsFunc(pod.Spec.Containers, isInstalled)
+		}
 		if !slices.ContainsFunc(pods.Items, runsSlot) {
 			err = errors.Join(err, fmt.Errorf("no pod %s runs the installed version", name))
 		}
