@@ -14,10 +14,14 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
+func newIdleSession() *tunnel.Session {
+	return tunnel.NewSession(nil, tunnel.Options{Limits: tunnel.PeerLimits, Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{}})
+}
+
 func TestExpiryLeavesANewConnectionOnTheSamePorts(t *testing.T) {
 	var ended int
 	d := NewEdge(EdgeOptions{Group: func(Connection) string { return "" }, Ended: func(Tracked) { ended++ }})
-	session := tunnel.NewSession(nil, tunnel.Options{Limits: tunnel.PeerLimits, Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{}})
+	session := newIdleSession()
 	for want, reused := range []bool{true, false} {
 		d.accept(tcp4, session, false).pinned = false
 		d.table.now += unansweredTimeout
@@ -66,7 +70,7 @@ func newOpener(frontend netip.AddrPort) *opener {
 		o.adoptions++
 		return nil
 	}})
-	o.session = tunnel.NewSession(nil, tunnel.Options{Limits: tunnel.PeerLimits, Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{}})
+	o.session = newIdleSession()
 	return o
 }
 
@@ -86,6 +90,21 @@ func (o *opener) reply(flags byte) {
 		o.handleNotice(o.portOf(o.session), notice(kindEndpoint, tcp4, o.frontend))
 	}
 	o.fromTunnel(o.portOf(o.session), message(tcp4.reversed(), flags, nil), &outbox{})
+}
+
+func TestOfferIsAnsweredByTheEndpointThatTheNextHopSelects(t *testing.T) {
+	o := newOpener(netip.MustParseAddrPort("10.96.0.7:80"))
+	target := tunnel.Target{Protocol: networkpb.Protocol_PROTOCOL_TCP, Source: tcp4.Source, Destination: o.frontend}
+	offer := o.Offer(target, tunnel.FirstPacket{Header: tcpHeader(tcpSYN)})
+	offer.Bind(o.session)
+	o.handleNotice(o.portOf(o.session), notice(kindEndpoint, tcp4, o.frontend))
+	if offer.IsAnswered() {
+		t.Fatal("the offer is answered before any reply")
+	}
+	o.reply(tcpSYN | tcpACK)
+	if !offer.IsAnswered() {
+		t.Error("the offer is not answered after the endpoint's reply")
+	}
 }
 
 // A stalled process can read the reply before it reads a retransmission from the kernel's queue.
